@@ -25,7 +25,7 @@ const (
 	claimsTable                      // TRUNCATE or LOCK TABLE
 
 	DropsTable       // DROP TABLE or RENAME TO, even if an equal table takes the name
-	ReplacesSequence // a SERIAL column is dropped, and another one of that name is added
+	ReplacesSequence // RESTART IDENTITY, or a SERIAL column is dropped and added again
 	drawsValues      // it writes rows after it has drawn from the sequence of a column
 
 	ScansRows     // a schema change reads all rows or index entries
@@ -142,6 +142,13 @@ func HasMoved(c *Catalog, table string, since uint64) bool {
 	return c.hasChanged(table, MovesRows, since)
 }
 
+// HasNewKeys is HasMoved without the transactions that may still roll back.
+func HasNewKeys(c *Catalog, table string, since uint64) bool {
+	a := &access{name: table, conflicting: MovesRows, since: since}
+	hasCommitted := func(t *Txn) bool { return a.isInvalidatedByTxn(t) && c.Store.Outcome(t.ID) == Committed }
+	return c.isInvalidatedByCommitted(a) || slices.ContainsFunc(c.pending, hasCommitted)
+}
+
 // HasNewRows reports whether rows have been inserted into a table since a catalog clock, or are being committed.
 func HasNewRows(c *Catalog, table string, since uint64) bool {
 	return c.hasChanged(table, InsertsRows, since)
@@ -241,6 +248,9 @@ func (c *Catalog) mayConflict(a *access) bool {
 // of rows and a transaction that claims or drops their table, or changes its descriptor.
 func (c *Catalog) certainlyConflicts(a *access) bool {
 	switch {
+	// In conclave's dialect, a change that writes no descriptor does not wait for a table lock.
+	case a.isLocked && a.conflicting&ReplacesSequence != 0:
+		return c.hasChanged(a.name, ReplacesSequence, a.since)
 	case a.isLocked || a.change.Effects&independentOfData == 0:
 		return false
 	case c.isInvalidated(a):

@@ -380,6 +380,7 @@ func (d *definer) checkChildren(e *edit) {
 			child = edited.after
 		}
 		if child == nil {
+			d.failIfChildMoved(e)
 			continue
 		}
 		for _, fk := range slices.Clone(child.ForeignKeys) {

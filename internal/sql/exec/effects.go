@@ -117,7 +117,8 @@ func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
 	}
 	record(e.changesDescriptor() && (e.visitsRows() || len(e.listings()) > 0), catalog.ScansRows, nil)
 	record(e.after == nil, catalog.DropsTable, nil)
-	record(e.replacesSequence(), catalog.ReplacesSequence, nil)
+	restartsSequence := e.truncates && len(e.counts) > 0 && !d.usesTableLocks()
+	record(e.replacesSequence() || restartsSequence, catalog.ReplacesSequence, nil)
 	if e.after == nil || e.truncates {
 		record(keys.deletes, catalog.RemovesRows|catalog.RemovesParents, nil)
 		record(keys.deletes && d.isMoved(e), catalog.RewritesRows|catalog.MovesRows, nil)

@@ -132,6 +132,26 @@ func (r *Executor) failInvalidRow(t *schema.Table, key string) {
 	r.fail(invalidRow(t, key))
 }
 
+// restartIfRowsMoved is called if a row has changed before its lock was granted. A conversion of the primary key
+// can leave the schema as it is, and give that key to another row. The statement has written nothing yet.
+func (r *Executor) restartIfRowsMoved(t *schema.Table) {
+	if !r.halted && r.outdated == nil && r.hasStatementSnapshots() && catalog.HasNewKeys(r.Catalog, t.Name, r.since) {
+		r.step = (*Executor).restart
+		r.halted = true
+	}
+}
+
+// failIfChildMoved is called if a child of an edited table is gone. It may have been renamed while the statement
+// waited. A CASCADE would then miss its foreign key, and the store refuses only an edit that writes the descriptor.
+func (d *definer) failIfChildMoved(e *edit) {
+	now, isNewer := d.newerSchema(e.before)
+	isUnknown := func(child string) bool { return !slices.Contains(e.before.Children, child) }
+	replacesColumn := d.cascades() && e.added != nil
+	if replacesColumn && isNewer && now.IsTable() && slices.ContainsFunc(now.Children, isUnknown) {
+		d.failMoved(e.before)
+	}
+}
+
 // checkRewrittenRows precedes the report of a missing parent. A schema change that only stores the children anew
 // may have read one that another transaction has since removed or changed, together with its parent.
 func (task *referenceTask) checkRewrittenRows(r *Executor) {

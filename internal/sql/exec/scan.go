@@ -430,6 +430,9 @@ func (l *lock) lockCurrentRow(r *Executor, rel *bind.Relation) bool {
 		if !exists || l.KeyOnly {
 			l.adjust(r, t, row, before, exists)
 		}
+		if !exists || !slices.Equal(before, row) {
+			r.restartIfRowsMoved(t)
+		}
 		if !slices.Equal(before, row) {
 			l.changed = append(l.changed, rowVersion{rel.Range, slices.Clone(before)})
 		}
