@@ -142,11 +142,12 @@ func HasMoved(c *Catalog, table string, since uint64) bool {
 	return c.hasChanged(table, MovesRows, since)
 }
 
-// HasNewKeys is HasMoved without the transactions that may still roll back.
-func HasNewKeys(c *Catalog, table string, since uint64) bool {
-	a := &access{name: table, conflicting: MovesRows, since: since}
+// HasConvertedKeys reports whether a schema change that has committed since a catalog clock has moved rows, and
+// changed values of the given key columns.
+func HasConvertedKeys(c *Catalog, table string, key []string, since uint64) bool {
+	a := &access{name: table, change: Change{Columns: key}, conflicting: ChangesText, since: since}
 	hasCommitted := func(t *Txn) bool { return a.isInvalidatedByTxn(t) && c.Store.Outcome(t.ID) == Committed }
-	return c.isInvalidatedByCommitted(a) || slices.ContainsFunc(c.pending, hasCommitted)
+	return HasMoved(c, table, since) && (c.isInvalidatedByCommitted(a) || slices.ContainsFunc(c.pending, hasCommitted))
 }
 
 // HasNewRows reports whether rows have been inserted into a table since a catalog clock, or are being committed.

@@ -135,7 +135,10 @@ func (r *Executor) failInvalidRow(t *schema.Table, key string) {
 // restartIfRowsMoved is called if a row has changed before its lock was granted. A conversion of the primary key
 // can leave the schema as it is, and give that key to another row. The statement has written nothing yet.
 func (r *Executor) restartIfRowsMoved(t *schema.Table) {
-	if !r.halted && r.outdated == nil && r.hasStatementSnapshots() && catalog.HasNewKeys(r.Catalog, t.Name, r.since) {
+	if r.halted || r.outdated != nil || !r.hasStatementSnapshots() {
+		return
+	}
+	if catalog.HasConvertedKeys(r.Catalog, t.Name, namesOf(t, t.Key.Columns), r.since) {
 		r.step = (*Executor).restart
 		r.halted = true
 	}
