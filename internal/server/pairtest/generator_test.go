@@ -26,8 +26,8 @@ type scenario struct {
 }
 
 // Each row has a value that no other statement writes, so that a lost or a restored row shows. Every
-// UPDATE leaves a column unchanged, because a blind write may restore a deleted row by design. No DELETE
-// selects a row that is inserted or converted later, because phantoms are no fault below SERIALIZABLE.
+// UPDATE leaves a column unchanged, because a blind write may restore a deleted row by design. No conversion
+// gives a row the value v = 1: under READ COMMITTED, a DELETE that has waited for it would miss that row.
 var scenarios = []scenario{oneTable, oneTable, foreignKeys, foreignKeys, objects}
 
 var oneTable = scenario{
@@ -84,10 +84,10 @@ var oneTable = scenario{
 		"INSERT INTO t (id, x, w, v) VALUES (1, 0, 17, 7) ON CONFLICT (id) DO UPDATE SET v = 8",
 		"UPDATE t SET v = 4 WHERE id = 2",
 		"UPDATE t SET w = 21 WHERE v = 1",
-		"UPDATE t SET v = v + 10 WHERE w < 13",
+		"UPDATE t SET v = v + 10",
 		"UPDATE t SET id = 9 WHERE id = 3",
 		"DELETE FROM t WHERE id = 1",
-		"DELETE FROM t WHERE v = 1 AND id < 4",
+		"DELETE FROM t WHERE v = 1",
 		"INSERT INTO log SELECT id, v FROM t WHERE v = 1",
 		"INSERT INTO log SELECT 20, count(v) FROM t WHERE id = 2",
 	},
@@ -184,7 +184,7 @@ var objects = scenario{
 		"INSERT INTO t (x, m) VALUES (4, 'sad')",
 		"INSERT INTO t (x, m) VALUES (5, 'ok'), (6, 'ok')",
 		"UPDATE t SET m = 'sad' WHERE x = 2",
-		"DELETE FROM t WHERE m = 'sad' AND x < 4",
+		"DELETE FROM t WHERE m = 'sad'",
 	},
 }
 

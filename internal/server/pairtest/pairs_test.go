@@ -222,10 +222,6 @@ func (r *run) checkSerialOrder(got *state) error {
 				if want == got.String() {
 					return nil
 				}
-				// A deferred constraint may be violated between two statements.
-				if r.replay(slices.Concat([]string{"BEGIN"}, order, []string{"COMMIT"})) == got.String() {
-					return nil
-				}
 				tried = append(tried, fmt.Sprintf("%s gives\n%s", strings.Join(order, "; "), want))
 			}
 		}
