@@ -46,6 +46,7 @@ const (
 	AddsEntries    // a new index gets the entries of the existing rows
 	RemovesEntries // the entries of an index are deleted
 	MissesEntries  // rows may have been inserted between the scan of the old entries and that of the rows
+	MissesChildren // parents are removed under a snapshot that lacks one of their foreign keys
 	RemovesParents // values that a child can reference are removed without the locks on their guards
 	ReplacesKey    // they are removed with their column, and the children are not locked or checked
 	ChangesText    // the text that is stored under the name of a column changes
@@ -239,6 +240,9 @@ func (c *Catalog) mayConflict(a *access) bool {
 	if a.isLocked && a.kind == rowWrite {
 		return c.invalidatesPending(a)
 	}
+	if a.change.Effects == MissesChildren {
+		return true
+	}
 	if a.isLocked || a.change.Effects == 0 {
 		return c.hasReplacedKeys && a.change.Effects == ReferencesRows && c.hasChanged(a.name, ReplacesKey, a.since)
 	}
@@ -300,6 +304,8 @@ func (c *Catalog) conflictError(a *access) error {
 	format := "another transaction changed %s, or referenced it, while this one was changing the table."
 	switch {
 	case c.overlapsValidation(a):
+	case a.change.Effects == MissesChildren:
+		format = "another transaction added a foreign key that references a row of %s that this one removes."
 	case a.kind == rowWrite && !a.table.IsTable():
 		format = "another transaction dropped or altered %s while this one was using it."
 	case a.kind == rowWrite:

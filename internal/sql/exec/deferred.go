@@ -57,7 +57,7 @@ func spread(values types.Row, t *schema.Table, columns []int) types.Row {
 // postpones defers a task if its foreign key says so, and reports whether it has. Referential actions
 // and RESTRICT are never deferred.
 func (d deferrer) postpones(task referenceTask) bool {
-	if task.action != "" || task.isNewKey || !d.defers(task.child, task.fk.Name, task.fk.Deferral) {
+	if task.action != "" || !d.defers(task.child, task.fk.Name, task.fk.Deferral) {
 		return false
 	}
 	check := catalog.Deferred{Table: task.child.Name, Constraint: task.fk.Name,

@@ -38,10 +38,6 @@ type referenceTask struct {
 	action string
 	// keepsPlace is set by inTriggerOrder, so that a NO ACTION check is not moved after the actions.
 	keepsPlace bool
-	// isNewKey is set if fk is newer than the transaction's snapshot. child is then the latest schema.
-	isNewKey bool
-	// newKeyTasks has the tasks of such foreign keys that share this one's search; see latest_children.go.
-	newKeyTasks []referenceTask
 
 	// isWaiting is set once reads are queued. The run halts, and resumes with the results in
 	// r.pairs.
@@ -236,13 +232,12 @@ func (r *Executor) appendParentTasks(tasks []referenceTask, t *schema.Table) []r
 		if child == nil {
 			continue
 		}
-		first := len(tasks)
 		for i := range child.ForeignKeys {
 			if fk := &child.ForeignKeys[i]; fk.Parent == t.Name {
 				tasks = r.appendRemovalTasks(tasks, referenceTask{parent: t, child: child, fk: fk})
 			}
 		}
-		tasks = r.appendNewKeyTasks(tasks, first, t, child)
+		r.noteNewForeignKeys(t, child)
 	}
 	return tasks
 }
@@ -392,33 +387,27 @@ func hashColumns(row types.Row, columns []int) string {
 func (task *referenceTask) start(r *Executor) {
 	// Under READ COMMITTED, take a new snapshot, to see what committed while this statement waited.
 	r.hasSnapshot = false
-	task.indexChanges()
-	task.seen = map[string]bool{}
-	if !task.isNewKey {
-		task.reader = childReader(task.child, task)
+	task.byKey = map[string]rowChange{}
+	for _, c := range task.changes {
+		task.byKey[hashColumns(c.before, task.referenced)] = c
 	}
+	task.seen = map[string]bool{}
+	task.reader = childReader(task.child, task.fk, task)
 	if !r.hasStatementSnapshots() {
 		task.latest = newLatestSearch(r, task)
 	}
 }
 
-func (task *referenceTask) indexChanges() {
-	task.byKey = map[string]rowChange{}
-	for _, c := range task.changes {
-		task.byKey[hashColumns(c.before, task.referenced)] = c
-	}
-}
-
 // childReader returns a reader of the rows of t that may reference a key that task removes. It uses an
-// index that starts with a column of the foreign key. Without one, or if task is nil, it scans the table.
-func childReader(t *schema.Table, task *referenceTask) *reader {
+// index that starts with a column of fk. Without one, or if fk is nil, it scans the table.
+func childReader(t *schema.Table, fk *schema.ForeignKey, task *referenceTask) *reader {
 	// The anomaly check can ignore these reads: each child is read again under a lock, and the
 	// guard excludes new ones.
 	in := &reader{table: t, index: &t.Key, filter: irrelevant{}}
 	all := t.AllIndexes()
 	usable := slices.IndexFunc(all, func(i *schema.Index) bool {
 		hasEntries := !i.HasExpression() && !schema.IsLegacyIndex(i)
-		return task != nil && hasEntries && slices.Contains(task.fk.Columns, i.Columns[0])
+		return fk != nil && hasEntries && slices.Contains(fk.Columns, i.Columns[0])
 	})
 	if usable < 0 {
 		in.spans = []schema.Span{schema.PrefixSpan(t.Key.Prefix())}
@@ -427,7 +416,7 @@ func childReader(t *schema.Table, task *referenceTask) *reader {
 	in.index = all[usable]
 	row := make(types.Row, len(t.Columns))
 	for _, c := range task.changes {
-		copyColumns(row, task.fk.Columns, c.before, task.referenced)
+		copyColumns(row, fk.Columns, c.before, task.referenced)
 		last := t.IsLastPart(in.index, 0)
 		span := schema.Span{From: schema.WithPart(in.index.Prefix(), row[in.index.Columns[0]],
 			last)}
@@ -457,7 +446,7 @@ func (task *referenceTask) findChildren(r *Executor) bool {
 		return false
 	}
 	task.reader = nil
-	return task.latest.run(r, task.seen)
+	return task.latest.run(r, task)
 }
 
 // handleChildren locks each child, because another transaction may be changing it. If it still
