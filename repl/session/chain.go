@@ -124,7 +124,7 @@ func (s *Sessions) submitCommit(c *client, op engine.Op) Ticket {
 	sqlTxn := c.conn.Txn // the catalog may keep it longer than the session does
 	ch := &chain{sessions: s, client: c, txn: c.Txn, sqlTxn: &sqlTxn,
 		prepares: op.Kind == engine.OpPrepare, endOp: &op}
-	if call := sqlexec.CheckDeferred(&sqlTxn); call != nil {
+	if call := sqlexec.BeforeCommit(s.catalog, &sqlTxn); call != nil {
 		q := &query{conn: &c.conn, chain: chain{sessions: s, client: c}}
 		q.Statement, q.Call, q.Catalog, q.Simulated = call.Prepared.Statement, call, s.catalog, s.cluster
 		c.conn.Attach(&q.Job)

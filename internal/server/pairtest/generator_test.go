@@ -26,8 +26,7 @@ type scenario struct {
 }
 
 // Each row has a value that no other statement writes, so that a lost or a restored row shows. Every
-// UPDATE leaves a column unchanged, because a blind write may restore a deleted row by design. No conversion
-// gives a row the value v = 1: under READ COMMITTED, a DELETE that has waited for it would miss that row.
+// UPDATE leaves a column unchanged, because a blind write may restore a deleted row by design.
 var scenarios = []scenario{oneTable, oneTable, foreignKeys, foreignKeys, objects}
 
 var oneTable = scenario{
@@ -73,7 +72,7 @@ var oneTable = scenario{
 		"ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (w)",
 		"CREATE TABLE copy AS SELECT id, v FROM t WHERE v = 1",
 		"LOCK TABLE t; CREATE INDEX l ON t (w)",
-		"LOCK TABLE t; CREATE TABLE moved AS SELECT id, v FROM t; TRUNCATE t",
+		"LOCK TABLE t; CREATE TABLE moved AS SELECT id, v FROM t; DROP TABLE t",
 		"LOCK TABLE t; CREATE TABLE moved AS SELECT id, w FROM t WHERE v = 1; TRUNCATE t",
 		"LOCK TABLE t; INSERT INTO log SELECT id + 30, v FROM t; ALTER TABLE t DROP v",
 	},
@@ -87,7 +86,7 @@ var oneTable = scenario{
 		"UPDATE t SET v = v + 10",
 		"UPDATE t SET id = 9 WHERE id = 3",
 		"DELETE FROM t WHERE id = 1",
-		"DELETE FROM t WHERE v = 1",
+		"DELETE FROM t WHERE v = 2",
 		"INSERT INTO log SELECT id, v FROM t WHERE v = 1",
 		"INSERT INTO log SELECT 20, count(v) FROM t WHERE id = 2",
 	},

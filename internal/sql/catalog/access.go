@@ -60,7 +60,7 @@ func WroteRowsOf(c *Catalog, t *Txn, table *schema.Table, since uint64, effects 
 // UsedSequence records that t has got a value from the sequence of a column, which any later write may store.
 func UsedSequence(c *Catalog, t *Txn) {
 	if !t.hasDrawn {
-		c.resolvePending()
+		c.resolveCommitted()
 		t.hasDrawn = true
 		t.firstDrawAt = c.clock
 	}

@@ -109,6 +109,10 @@ type cacheEntry struct {
 	schemaChangedAt uint64
 	// changes has each distinct change of the table that has been committed.
 	changes []committedChange
+	// owner is the latest table that has been given the name; see lastOwnerOf. formerOwnerDroppedAt is the
+	// clock at which the one before it was dropped or renamed.
+	owner                tableID
+	formerOwnerDroppedAt uint64
 }
 
 // Txn is the SQL layer's state of a transaction.
@@ -123,6 +127,7 @@ type Txn struct {
 	firstDrawAt           uint64 // the clock at which hasDrawn was set
 	locks                 []tableLock
 	tablesRead            []string        // see Read
+	sources               []string        // see UsedAsSource
 	drawn                 []string        // the counters that it has advanced outside the transaction
 	changedRows           map[string]bool // the rows with foreign keys that it has updated or deleted
 	lockedParents         map[string]bool // see LockedParent
@@ -157,10 +162,12 @@ type access struct {
 	conflicting Effects
 	// rewrite is set in an access of the kind rowsRewritten.
 	rewrite *Rewrite
-	// continuation is set in an access of the kind counterContinued.
+	// continuation is set in an access of the kinds counterContinued and rowNumbersMoved.
 	continuation *Continuation
 	// original is set in an access of the kinds rowsCopied and originalRemoved.
 	original *Original
+	// id is set in an access of the kind tableNamed.
+	id *tableID
 }
 
 type accessKind uint8
@@ -179,6 +186,8 @@ const (
 	originalRemoved
 	relationNamed // see NewName
 	indexNamed
+	tableNamed      // see NamedTable
+	rowNumbersMoved // name is the key of their counter
 )
 
 // Begin records the start of a transaction.
@@ -189,6 +198,7 @@ func (c *Catalog) Begin(t *Txn) {
 		nil, nil
 	t.lockedParents, t.removed, t.counters, t.hasRolledBackCounters = nil, nil, nil, false
 	t.watchers = nil
+	t.sources = nil
 	t.hasDrawn = false
 }
 
@@ -203,14 +213,23 @@ func Ended(t *Txn) Txn {
 }
 
 // resolvePending asks the store for the outcomes that clients did not learn.
-func (c *Catalog) resolvePending() {
+func (c *Catalog) resolvePending() { c.resolve(true) }
+
+// resolveCommitted is resolvePending for a statement that is running. An aborted transaction stays pending until
+// the next statement, because that decides which descriptors this one reads, and so its virtual time.
+func (c *Catalog) resolveCommitted() { c.resolve(false) }
+
+func (c *Catalog) resolve(includesAborted bool) {
 	for i := 0; i < len(c.pending); i++ {
-		if t := c.pending[i]; t.outcomeUnknown {
-			if outcome := c.Store.Outcome(t.ID); outcome != Undecided {
-				c.End(t, outcome)
-				// End has removed t from pending.
-				i--
-			}
+		t := c.pending[i]
+		if !t.outcomeUnknown {
+			continue
+		}
+		outcome := c.Store.Outcome(t.ID)
+		if outcome != Undecided && (outcome != Aborted || includesAborted) {
+			c.End(t, outcome)
+			// End has removed t from pending.
+			i--
 		}
 	}
 }
@@ -323,6 +342,7 @@ func (c *Catalog) Commit(t *Txn) error {
 			Advise("Run SET CONSTRAINTS ALL IMMEDIATE first.")
 	}
 	c.resolvePending()
+	c.withdrawDrops(t)
 	if err := cmp.Or(c.checkAccesses(t), c.checkContinuations(t), c.checkReplacedKeys(t), c.checkCopies(t)); err != nil {
 		return err
 	}
@@ -378,6 +398,8 @@ func (c *Catalog) End(t *Txn, outcome Outcome) {
 		switch a.kind {
 		case counterReset:
 			c.countReset(a.name)
+		case tableNamed:
+			c.noteOwner(a.name, *a.id)
 		case schemaWrite:
 			cached.isReadByScripts = cached.schemaChangedAt == c.clock
 			if !cached.isReadByScripts {

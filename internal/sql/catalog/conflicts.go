@@ -27,6 +27,7 @@ const (
 	DropsTable       // DROP TABLE or RENAME TO, even if an equal table takes the name
 	ReplacesSequence // RESTART IDENTITY, or a SERIAL column is dropped and added again
 	drawsValues      // it writes rows after it has drawn from the sequence of a column
+	RepeatsValues    // it writes values from a counter that another transaction has moved or dropped
 
 	ScansRows     // a schema change reads all rows or index entries
 	ReferencesKey // a new foreign key needs a unique constraint of the table
@@ -42,7 +43,7 @@ const (
 	WritesNulls    // that rewrite changes values to NULL
 	ChecksRows     // the rows are checked against a new CHECK, foreign key or type
 	ChecksNulls    // the rows are checked against a new NOT NULL
-	MovesRows      // that rewrite gives rows or their index entries new keys
+	MovesRows      // that rewrite, or a copy before DROP TABLE, gives rows or their index entries new keys
 	AddsEntries    // a new index gets the entries of the existing rows
 	RemovesEntries // the entries of an index are deleted
 	MissesEntries  // rows may have been inserted between the scan of the old entries and that of the rows
@@ -131,11 +132,21 @@ func SinceOf(c *Catalog, t *Txn, table *schema.Table, since uint64) uint64 {
 	if !t.Options.Locking {
 		return since
 	}
-	c.resolvePending()
+	c.resolveCommitted()
 	if cached := c.tables[table.Name]; cached != nil && sameSchema(cached.table, table) {
 		return max(since, cached.schemaChangedAt)
 	}
 	return since
+}
+
+// SinceOfWriter is SinceOf for a writer that has waited for the descriptor of its table, and has got the latest one.
+// A TRUNCATE or a LOCK TABLE that it has waited for still conflicts with it.
+func SinceOfWriter(c *Catalog, table string, since uint64) uint64 {
+	c.resolveCommitted()
+	if c.isInvalidatedByCommitted(&access{name: table, conflicting: claimsTable, since: since}) {
+		return since
+	}
+	return c.clock
 }
 
 // HasMoved reports whether the rows of a table have got new keys since a catalog clock, as by RENAME TO.
@@ -143,12 +154,12 @@ func HasMoved(c *Catalog, table string, since uint64) bool {
 	return c.hasChanged(table, MovesRows, since)
 }
 
-// HasConvertedKeys reports whether a schema change that has committed since a catalog clock has moved rows, and
-// changed values of the given key columns.
-func HasConvertedKeys(c *Catalog, table string, key []string, since uint64) bool {
-	a := &access{name: table, change: Change{Columns: key}, conflicting: ChangesText, since: since}
+// HasConverted reports whether a schema change that has committed since a catalog clock has changed values of
+// some columns, where nil stands for all.
+func HasConverted(c *Catalog, table string, columns []string, since uint64) bool {
+	a := &access{name: table, change: Change{Columns: columns}, conflicting: ChangesText, since: since}
 	hasCommitted := func(t *Txn) bool { return a.isInvalidatedByTxn(t) && c.Store.Outcome(t.ID) == Committed }
-	return HasMoved(c, table, since) && (c.isInvalidatedByCommitted(a) || slices.ContainsFunc(c.pending, hasCommitted))
+	return c.isInvalidatedByCommitted(a) || slices.ContainsFunc(c.pending, hasCommitted)
 }
 
 // HasNewRows reports whether rows have been inserted into a table since a catalog clock, or are being committed.
@@ -253,6 +264,8 @@ func (c *Catalog) mayConflict(a *access) bool {
 // of rows and a transaction that claims or drops their table, or changes its descriptor.
 func (c *Catalog) certainlyConflicts(a *access) bool {
 	switch {
+	case a.change.Effects&RepeatsValues != 0:
+		return true
 	// In conclave's dialect, a change that writes no descriptor does not wait for a table lock.
 	case a.isLocked && a.conflicting&ReplacesSequence != 0:
 		return c.hasChanged(a.name, ReplacesSequence, a.since)

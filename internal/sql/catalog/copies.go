@@ -30,6 +30,14 @@ type ReadSet struct {
 	Reads []SpanRead
 	// Filters has the condition of each scan. The statement has not used a row that matches none.
 	Filters []interface{ Matches(types.Row) bool }
+	// Target is the table that the statement writes, and Since the catalog clock at its start.
+	Target string
+	Since  uint64
+	// NumStored counts the rows that it has inserted or updated, and NumDeleted those that it has deleted. Both
+	// are 0 if ROLLBACK TO can undo the statement.
+	NumStored, NumDeleted int
+	// IsErased is set once the transaction has truncated or dropped the target for good.
+	IsErased bool
 }
 
 // SpanRead is the result of a GET or a SCAN.
@@ -48,7 +56,19 @@ type Original struct {
 	Part []int
 	// IsRemovedWithRows is set if the transaction has removed whole rows, and not only these columns.
 	IsRemovedWithRows bool
+	// All has each Copy that the transaction had made of the table before the removal.
+	All []*Copy
 }
+
+// UsedAsSource records that a statement of t reads a table, and writes another.
+func UsedAsSource(t *Txn, table string) {
+	if !IsSource(t, table) {
+		t.sources = append(t.sources, table)
+	}
+}
+
+// IsSource reports whether UsedAsSource has recorded a table.
+func IsSource(t *Txn, table string) bool { return slices.Contains(t.sources, table) }
 
 // HasUncheckedClaim reports whether t has locked a table, but does not conflict with its writers.
 func HasUncheckedClaim(t *Txn, table string) bool {
@@ -128,6 +148,13 @@ func (a *access) partNamed(names []string) (part []int) {
 
 // RemovedAllRows records that t has dropped or truncated a table, or given its name to another.
 func RemovedAllRows(t *Txn, table string) {
+	for _, a := range t.accesses {
+		for i := 0; a.kind == rowsCopied && i < len(a.original.ReadSets); i++ {
+			if set := a.original.ReadSets[i]; set.Target == table && !t.HasSavepoint() {
+				set.IsErased = true
+			}
+		}
+	}
 	for _, c := range t.copiesOf(table) {
 		if !c.original.IsInPlace {
 			t.addRemoval(Original{Copy: c.original.Copy, Part: c.original.Part, IsRemovedWithRows: true}, c.since)
@@ -147,6 +174,9 @@ func RemovedValues(t *Txn, table string, columns []string) {
 // addRemoval records the removal of an original. Other transactions know its table by the name that it had
 // at the time of the copy.
 func (t *Txn) addRemoval(o Original, since uint64) {
+	for _, c := range t.copiesOf(o.Table.Name) {
+		o.All = append(o.All, c.original.Copy)
+	}
 	t.accesses = append(t.accesses, access{
 		kind: originalRemoved, name: o.Table.Name, original: &o, since: since, isLocked: true,
 		conflicting: writesRows | RemovesRows | RewritesRows,

@@ -33,7 +33,7 @@ type counterState struct {
 // NumResets returns the number of committed transactions that have restarted, rewritten or deleted a
 // counter. Counts that were drawn before the latest one must not be used any more.
 func NumResets(c *Catalog, key string) uint64 {
-	c.resolvePending() // a draw may have waited for a prepared transaction
+	c.resolveCommitted() // a draw may have waited for a prepared transaction
 	return c.counters[key].numResets
 }
 
@@ -175,22 +175,64 @@ func Assigned(c *Catalog, t *Txn, key string, count int64) error {
 	return Advanced(c, t, key, count, count)
 }
 
+// latestCount returns the committed value of a counter, and whether it has one.
+func (c *Catalog) latestCount(key string) (count int64, exists bool, err error) {
+	value := c.Store.Newest(key)
+	if store, mustRead := c.Store.(Previewer); mustRead {
+		values, err := store.Preview(key, key+"\x00", nil)
+		if err != nil {
+			return 0, false, PreviewError("the counters of the sequences that it changes", err)
+		}
+		value = values[key]
+	}
+	count, parseErr := strconv.ParseInt(value, 10, 64)
+	return count, parseErr == nil, nil
+}
+
+// CatchUpCounters precedes a COMMIT. If t has moved a sequence to a new counter, from which it has not drawn, that
+// takes over the draws that others have made from the old one since. It reports whether t must write a counter.
+func CatchUpCounters(c *Catalog, t *Txn) (mustWrite bool) {
+	for i := 0; t.counters != nil && i < len(t.accesses); i++ {
+		a := &t.accesses[i]
+		if a.kind != counterContinued {
+			continue
+		}
+		k, moved := a.continuation, t.successorOf(a.name)
+		if moved == nil || k.Count == nil || moved.Count != *k.Count {
+			continue
+		}
+		// checkContinuations reports an error.
+		if count, exists, _ := c.latestCount(a.name); exists && k.mayRepeat(count) {
+			t.SetCount(moved.Key, count)
+			t.hasRolledBackCounters = true
+			k.Seen = count
+			mustWrite = true
+		}
+	}
+	return mustWrite
+}
+
+// successorOf returns the counter to which t has moved another, or nil if there is none or t has restarted it.
+func (t *Txn) successorOf(key string) *Counter {
+	for i, counter := range slices.Backward(t.counters) {
+		if counter.origin == key && OriginOf(t, counter.Key) == key {
+			return &t.counters[i]
+		}
+	}
+	return nil
+}
+
 // checkContinuations fails if others have drawn values that t would let a sequence give again.
 func (c *Catalog) checkContinuations(t *Txn) error {
 	for _, a := range t.accesses {
 		if a.kind != counterContinued {
 			continue
 		}
-		value := c.Store.Newest(a.name)
-		if store, mustRead := c.Store.(Previewer); mustRead {
-			values, err := store.Preview(a.name, a.name+"\x00", nil)
-			if err != nil {
-				return PreviewError("the counters of the sequences that it changes", err)
-			}
-			value = values[a.name]
+		count, exists, err := c.latestCount(a.name)
+		if err != nil {
+			return err
 		}
-		count, err := strconv.ParseInt(value, 10, 64)
-		if err == nil && a.continuation.mayRepeat(count) {
+		if exists && a.continuation.mayRepeat(count) {
 			return view.Errorf(engine.ErrConflict,
 				"another transaction drew values that this change of their sequence did not see.")
 		}

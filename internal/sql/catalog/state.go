@@ -16,13 +16,14 @@ func (c *Catalog) State(t *Txn) string {
 	var b strings.Builder
 	fmt.Fprintln(&b, c.Random, c.hasObjects, t.locks, t.tablesRead, t.drawn, t.deferrals, t.counters)
 	fmt.Fprintln(&b, t.changedRows, t.lockedParents, t.removed, t.hasRolledBackCounters,
-		t.hasForgottenLocks, t.hasDrawn)
+		t.hasForgottenLocks, t.hasDrawn, t.sources)
 	for _, key := range slices.Sorted(maps.Keys(c.rowIDs)) {
 		fmt.Fprintln(&b, key, *c.rowIDs[key])
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.tables)) {
 		e := c.tables[name]
 		fmt.Fprintln(&b, name, e.table != nil, e.stale || e.isReadByScripts, e.damaged, e.renamedTo)
+		fmt.Fprintln(&b, e.owner.firstName, e.formerOwnerDroppedAt > t.beganAt)
 		fmt.Fprintln(&b, e.schemaChangedAt > t.beganAt, c.recentChanges(name, t.beganAt))
 	}
 	for _, l := range c.exclusive {
@@ -37,12 +38,12 @@ func (c *Catalog) State(t *Txn) string {
 			fmt.Fprintln(&b, a.keys)
 		}
 		if r := a.rewrite; r != nil {
-			fmt.Fprintln(&b, r.Rows, r.NeedsAllRows, r.RemovedKeys)
+			fmt.Fprintln(&b, r.Rows, r.NeedsAllRows, r.DiscardsRows, r.RemovedKeys)
 		}
 		if o := a.original; o != nil {
 			fmt.Fprintln(&b, o.Part, o.IsRemovedWithRows)
 			for _, set := range o.ReadSets {
-				fmt.Fprintln(&b, set.Reads)
+				fmt.Fprintln(&b, set.Reads, set.NumStored, set.NumDeleted, set.IsErased)
 			}
 		}
 		if k := a.continuation; k != nil {

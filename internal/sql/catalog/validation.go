@@ -46,21 +46,33 @@ type Rewrite struct {
 	Conversions []*bind.Expr
 	// NeedsAllRows is set if the table must have no row that the transaction does not write.
 	NeedsAllRows bool
+	// MovesRows is set for RENAME TO. DiscardsRows is set for TRUNCATE and DROP TABLE, unless the transaction
+	// has copied rows of the table.
+	MovesRows, DiscardsRows bool
 	// HasRemovedKeys is set if the statement has removed all rows, and a later one may find and store a row
 	// that it has missed. RemovedKeys then has the sorted keys that it has not missed.
 	HasRemovedKeys bool
 	RemovedKeys    []string
 }
 
-// Rewrote records a Rewrite of t.
+// Rewrote records a Rewrite of t. If t has created or renamed the table, others cannot have changed its rows.
 func Rewrote(t *Txn, r Rewrite) {
-	t.accesses = append(t.accesses, access{kind: rowsRewritten, name: r.Table.Name, rewrite: &r})
+	if t.last(tableNamed, r.Table.Name) < 0 {
+		t.accesses = append(t.accesses, access{kind: rowsRewritten, name: r.Table.Name, rewrite: &r})
+	}
 }
 
-// RewritesOf returns what Rewrote has recorded for a table.
+// RewritesOf returns what Rewrote has recorded for a table. It leaves out the rewrites of rows that t has gone on
+// to discard.
 func RewritesOf(t *Txn, table string) (list []*Rewrite) {
-	for _, a := range t.accesses {
-		if a.kind == rowsRewritten && a.name == table {
+	areDiscarded := false
+	for _, a := range slices.Backward(t.accesses) {
+		switch {
+		case a.kind != rowsRewritten || a.name != table:
+		case a.rewrite.MovesRows || a.rewrite.DiscardsRows:
+			areDiscarded = a.rewrite.DiscardsRows
+			list = append(list, a.rewrite)
+		case !areDiscarded:
 			list = append(list, a.rewrite)
 		}
 	}

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"slices"
 
 	"conclave/engine"
@@ -11,25 +12,39 @@ import (
 	"conclave/internal/sql/schema"
 )
 
-// copiesUnlockedRows reports whether the statement stores what a scan reads, under locks that do not keep
-// those rows from changing afterwards (catalog/copies.go).
-func (r *Executor) copiesUnlockedRows(n *plan.Scan) bool {
-	st, o := r.Statement, &r.Txn.Options
-	// Under two-phase locking with SERIALIZABLE, the store refuses a scan that has missed a row.
-	if st == nil || !r.Txn.IsReadCommitted() || o.Isolation == engine.Serializable || r.isAutocommit() {
-		return false
+// noteScan is called for each scan that a statement opens. It notes those whose values the statement stores.
+func (r *Executor) noteScan(n *plan.Scan) {
+	st := r.Statement
+	if st == nil || r.isAutocommit() {
+		return
 	}
-	onlyDeletesRows := st.Kind == parse.Delete && n.Table.Name == r.target
-	storesValues := st.Kind == parse.CreateTable || (st.Writes() && !onlyDeletesRows)
-	if !storesValues {
+	isTarget := n.Table.Name == r.target
+	onlyDeletesRows := st.Kind == parse.Delete && isTarget
+	if storesValues := st.Kind == parse.CreateTable || (st.Writes() && !onlyDeletesRows); !storesValues {
+		return
+	}
+	if !isTarget {
+		catalog.UsedAsSource(r.Txn, n.Table.Name)
+	}
+	if r.readsUnlockedRows(n) {
+		r.noteCopiedScan(n)
+	}
+}
+
+// readsUnlockedRows reports whether the locks of the transaction do not keep the rows of a scan from changing
+// afterwards (catalog/copies.go).
+func (r *Executor) readsUnlockedRows(n *plan.Scan) bool {
+	level := r.Txn.Options.Isolation
+	// Under two-phase locking with SERIALIZABLE, the store refuses a scan that has missed a row.
+	if !r.Txn.IsReadCommitted() || level == engine.Serializable {
 		return false
 	}
 	// At this level, the other modes refuse the removal of a row that is newer than the snapshot.
-	mayMissPhantom := o.Isolation == engine.Snapshot && !n.IsPointLookup()
+	mayMissPhantom := level == engine.Snapshot && !n.IsPointLookup()
 	return mayMissPhantom || (!r.Env.Postgres && catalog.HasUncheckedClaim(r.Txn, n.Table.Name))
 }
 
-// copying is what a statement has read of the tables for which copiesUnlockedRows holds.
+// copying is what a statement has read of the tables for which readsUnlockedRows holds.
 type copying struct {
 	scans []*plan.Scan
 	// copies has an element with one read set for each of those tables.
@@ -58,8 +73,7 @@ func (r *Executor) noteCopiedScan(n *plan.Scan) {
 			c.Columns = append(c.Columns, i)
 		}
 	}
-	terms := slices.DeleteFunc(slices.Clone(n.Filter), func(e *bind.Expr) bool { return !isFunctionOfRow(e, n.Range) })
-	c.ReadSets[0].Filters = append(c.ReadSets[0].Filters, r.newPredicate(n.Relation, terms))
+	c.ReadSets[0].Filters = append(c.ReadSets[0].Filters, r.predicateOnRow(n.Relation, n.Filter))
 }
 
 // assignsOnly reports whether the statement writes nothing but one column of t. What it reads of that column
@@ -101,6 +115,16 @@ func (r *Executor) noteCopiedRead(op *engine.Op, got *engine.Result) {
 // recordCopies reports the reads of a statement that has succeeded.
 func (r *Executor) recordCopies() {
 	for _, c := range r.copying.copies {
+		set := c.ReadSets[0]
+		set.Target = cmp.Or(r.target, r.Name)
+		set.Since = r.since
+		switch {
+		case r.Txn.HasSavepoint():
+		case r.Statement.Kind == parse.Delete:
+			set.NumDeleted = r.Count
+		default:
+			set.NumStored = r.Count
+		}
 		catalog.Copied(r.Txn, c, r.since)
 	}
 	r.copying = nil

@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/sql/catalog"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/types"
 )
@@ -22,17 +23,22 @@ func (v *validator) IsCopyCurrent(c *catalog.Catalog, o *catalog.Original, order
 		current = append(current, engine.Pair{Key: key, Value: value})
 	}
 	slices.SortFunc(current, func(a, b engine.Pair) int { return strings.Compare(a.Key, b.Key) })
-	for _, set := range o.ReadSets {
-		if hasMissedChange(o, set, current) {
-			return false, nil
-		}
-	}
-	return true, nil
+	check := copyCheck{original: o, current: current}
+	return !slices.ContainsFunc(o.ReadSets, check.hasMissedChange), nil
 }
 
-// hasMissedChange reports whether the removal of an original loses a change that one statement has not seen.
-// current has the sorted keys of the table.
-func hasMissedChange(o *catalog.Original, set *catalog.ReadSet, current []engine.Pair) bool {
+// copyCheck is the state of IsCopyCurrent.
+type copyCheck struct {
+	original *catalog.Original
+	// current has the sorted keys of the table.
+	current []engine.Pair
+	// caughtUp has the rows whose changes each statement is taken to have copied.
+	caughtUp map[*catalog.ReadSet]map[string]bool
+}
+
+// hasMissedChange reports whether the removal of the original loses a change that one statement has not seen.
+func (check *copyCheck) hasMissedChange(set *catalog.ReadSet) bool {
+	o, current := check.original, check.current
 	t := o.Table
 	latest := latestRows(t, set.Reads)
 	for _, read := range set.Reads {
@@ -50,9 +56,75 @@ func hasMissedChange(o *catalog.Original, set *catalog.ReadSet, current []engine
 			if index != nil || len(pairsIn(read.Pairs, span.From, span.To)) > 0 {
 				was = latest[span.From]
 			}
-			if losesChange(o, set, was, pairsIn(current, span.From, span.To)) {
+			now := pairsIn(current, span.From, span.To)
+			if losesChange(o, set, was, now) && !check.isCaughtUp(set, was, now) {
 				return true
 			}
+		}
+	}
+	return false
+}
+
+// isCaughtUp reports whether a later statement has made up for the change of a row from was to now, which one has
+// missed. It must have read that row and those columns again, and have written the same table. It must also have
+// written a row for each such change, which ON CONFLICT DO NOTHING does not do for an update.
+func (check *copyCheck) isCaughtUp(missed *catalog.ReadSet, was, now []engine.Pair) bool {
+	o, isDeleted := check.original, len(now) == 0
+	pairs := now
+	if isDeleted {
+		pairs = was
+	}
+	for _, c := range o.All {
+		lacksColumn := slices.ContainsFunc(o.Part, func(column int) bool { return !slices.Contains(c.Columns, column) })
+		if c.Table.Descriptor() != o.Table.Descriptor() || (lacksColumn && !isDeleted) {
+			continue
+		}
+		for _, later := range c.ReadSets {
+			if later.Since <= missed.Since || later.Target != missed.Target || !hasSelected(later, c.Table, pairs) {
+				continue
+			}
+			if isDeleted && missed.IsErased {
+				return true
+			}
+			numWritten := later.NumStored
+			if isDeleted {
+				numWritten = later.NumDeleted
+			}
+			if check.assign(pairs[0].Key, later, numWritten) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// assign counts a row as copied by a statement, unless that would exceed a limit.
+func (check *copyCheck) assign(key string, set *catalog.ReadSet, limit int) bool {
+	rows := check.caughtUp[set]
+	if !rows[key] && len(rows) >= limit {
+		return false
+	}
+	lazymap.Set(&rows, key, true)
+	lazymap.Set(&check.caughtUp, set, rows)
+	return true
+}
+
+// hasSelected reports whether a statement has read the committed version of a row of t, and its conditions admit it.
+func hasSelected(set *catalog.ReadSet, t *schema.Table, pairs []engine.Pair) bool {
+	key := pairs[0].Key
+	hasRow := func(read catalog.SpanRead) bool {
+		return read.From <= key && key < read.To && !hasKey(read.OwnKeys, key)
+	}
+	row := make(types.Row, len(t.Columns))
+	_, isValid := t.DecodeRow(pairs, row)
+	return isValid && slices.ContainsFunc(set.Reads, hasRow) && matchesAny(set, row)
+}
+
+// matchesAny reports whether a row satisfies the condition of one of a statement's scans.
+func matchesAny(set *catalog.ReadSet, row types.Row) bool {
+	for _, filter := range set.Filters {
+		if filter.Matches(row) {
+			return true
 		}
 	}
 	return false
@@ -92,9 +164,7 @@ func losesChange(o *catalog.Original, set *catalog.ReadSet, was, now []engine.Pa
 		if _, isValid := o.Table.DecodeRow(pairs, versions[i]); !isValid {
 			return true
 		}
-		for _, filter := range set.Filters {
-			isSelected = isSelected || filter.Matches(versions[i])
-		}
+		isSelected = isSelected || matchesAny(set, versions[i])
 	}
 	switch {
 	case !isSelected:

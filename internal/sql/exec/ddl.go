@@ -80,6 +80,14 @@ type edit struct {
 // source returns the table from which the rows come, or nil.
 func (e *edit) source() *schema.Table { return cmp.Or(e.before, e.movedFrom) }
 
+// formerName returns the name that a renamed table has had, or "".
+func (e *edit) formerName() string {
+	if e.movedFrom == nil {
+		return ""
+	}
+	return e.movedFrom.Name
+}
+
 // edit is editObject for a table.
 func (d *definer) edit(name string) *edit {
 	if e := d.find(name); e != nil {

@@ -56,6 +56,9 @@ func (d *definer) recordEffects() {
 				d.recordChange(fk.Parent, catalog.Change{Effects: catalog.ReferencesKey, Columns: fk.ParentColumns}, d.since)
 			}
 		}
+		if e.before == nil && e.after.IsTable() {
+			catalog.NamedTable(d.Catalog, d.Txn, e.name, e.formerName())
+		}
 		if e.before == nil && (e.hasRows || d.root != nil) {
 			d.recordChange(e.name, catalog.Change{Effects: catalog.ChangesText}, d.since)
 		}
@@ -72,6 +75,8 @@ func (d *definer) recordRewrite(e *edit) {
 	}
 	rewrite := catalog.Rewrite{Table: e.source(), Rows: e.oldRows}
 	removesRows := e.after == nil || e.truncates
+	rewrite.MovesRows = e.movedFrom != nil
+	rewrite.DiscardsRows = removesRows && !d.isMoved(e) && !catalog.IsSource(d.Txn, e.name)
 	changesLayout := e.rewrites && e.changesDescriptor()
 	rewrite.NeedsAllRows = removesRows || changesLayout || e.replacesSequence()
 	if removesRows && d.hasStatementSnapshots() && !d.excludesChanges(e.name) {
@@ -122,6 +127,7 @@ func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
 	if e.after == nil || e.truncates {
 		record(keys.deletes, catalog.RemovesRows|catalog.RemovesParents, nil)
 		record(keys.deletes && d.isMoved(e), catalog.RewritesRows|catalog.MovesRows, nil)
+		record(keys.deletes && e.after == nil && catalog.IsSource(d.Txn, e.name), catalog.MovesRows, nil)
 		return
 	}
 	record(e.hasRows && e.rewrites, catalog.RewritesRows, nil)

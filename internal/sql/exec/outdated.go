@@ -9,6 +9,7 @@ import (
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/sql/types"
 )
 
 // Under READ COMMITTED and two-phase locking, a statement that has waited reads the latest rows. Unless
@@ -133,15 +134,48 @@ func (r *Executor) failInvalidRow(t *schema.Table, key string) {
 }
 
 // restartIfRowsMoved is called if a row has changed before its lock was granted. A conversion of the primary key
-// can leave the schema as it is, and give that key to another row. The statement has written nothing yet.
+// can leave the schema as it is, and give that key to another row.
 func (r *Executor) restartIfRowsMoved(t *schema.Table) {
-	if r.halted || r.outdated != nil || !r.hasStatementSnapshots() {
-		return
+	if r.hasWaitedForConversion(t, namesOf(t, t.Key.Columns)) && catalog.HasMoved(r.Catalog, t.Name, r.since) {
+		r.restartAttempt()
 	}
-	if catalog.HasConvertedKeys(r.Catalog, t.Name, namesOf(t, t.Key.Columns), r.since) {
-		r.step = (*Executor).restart
-		r.halted = true
+}
+
+// restartIfOthersMatch is called at the end of the input, if a row has no longer matched once it was locked. After
+// a conversion such as USING v + 1, other rows may match instead. The result is then neither that from before the
+// schema change nor that from after it.
+func (l *lock) restartIfOthersMatch(r *Executor) {
+	for _, rel := range l.Tables {
+		if r.hasWaitedForConversion(rel.Table, nil) && r.hasMoreMatches(rel, l.Recheck, l.numMatched) {
+			r.restartAttempt()
+		}
 	}
+}
+
+// hasMoreMatches reports whether more than n of the latest rows of a table may satisfy some terms.
+func (r *Executor) hasMoreMatches(rel *bind.Relation, terms []*bind.Expr, n int) bool {
+	store := r.previewer()
+	if store == nil {
+		return true
+	}
+	image, err := (&validator{store: store}).preview(r.Catalog, rel.Table.Name, []*catalog.Txn{r.Txn})
+	rows, areValid := image.decode(rel.Table)
+	filter := r.predicateOnRow(rel, terms)
+	rows = slices.DeleteFunc(rows, func(row types.Row) bool { return !filter.Matches(row) })
+	return err != nil || !areValid || len(rows) > n
+}
+
+// hasWaitedForConversion reports whether a schema change has given some columns of t, or with nil any, new values
+// that the statement can see, but has left its schema valid.
+func (r *Executor) hasWaitedForConversion(t *schema.Table, columns []string) bool {
+	mayGoOn := !r.halted && r.outdated == nil
+	return mayGoOn && r.hasStatementSnapshots() && catalog.HasConverted(r.Catalog, t.Name, columns, r.since)
+}
+
+// restartAttempt lets a statement that has written nothing yet start again.
+func (r *Executor) restartAttempt() {
+	r.step = (*Executor).restart
+	r.halted = true
 }
 
 // failIfChildMoved is called if a child of an edited table is gone. It may have been renamed while the statement

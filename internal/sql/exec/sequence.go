@@ -100,14 +100,16 @@ func (r *Executor) defaultOf(t *schema.Table, c, remaining int) types.Value {
 // of the sequence, because the counter is not read at the statement's snapshot either.
 func (r *Executor) drawDefault(t *schema.Table, c, remaining int) types.Value {
 	col := &t.Columns[c]
-	if r.ddl == nil && !col.Hidden {
+	if r.ddl == nil {
 		now, at := r.latestSequence(t, c)
 		if now != nil {
 			t, c = now, at
 		} else if _, isNewer := catalog.NewerSchema(r.Catalog, r.Txn, t, r.since); isNewer {
-			r.failMoved(t)
-			return null
+			r.noteMovedCounter(t, col)
 		}
+	}
+	if r.err != nil {
+		return null
 	}
 	v := r.nextValue(t, c, remaining)
 	if !r.halted && schema.SequenceType(&t.Columns[c]).Kind != col.Decl.Kind {
@@ -118,8 +120,17 @@ func (r *Executor) drawDefault(t *schema.Table, c, remaining int) types.Value {
 	return v
 }
 
-// failMoved ends a statement that would draw from a counter of t that another transaction has moved or
-// dropped. The deleted counter would start again at its first value.
+// noteMovedCounter precedes a draw from a counter of t that another transaction has moved or dropped. The deleted
+// counter starts again at its first value, which must be neither committed nor returned. Under a fixed snapshot
+// the statement otherwise goes on, as any writer of an altered table does, and COMMIT fails.
+func (r *Executor) noteMovedCounter(t *schema.Table, col *schema.Column) {
+	if !col.Hidden && (r.hasStatementSnapshots() || len(r.Columns) > 0) {
+		r.failMoved(t)
+	}
+	r.rowEffects |= catalog.RepeatsValues
+}
+
+// failMoved ends a statement that needs a part of t that another transaction has moved or dropped.
 func (r *Executor) failMoved(t *schema.Table) {
 	if r.halted {
 		return
@@ -133,13 +144,17 @@ func (r *Executor) failMoved(t *schema.Table) {
 	r.failChanged(t.Name)
 }
 
-// failIfRestarted precedes the report of a duplicate. After TRUNCATE RESTART IDENTITY, a sequence gives the values
-// of rows that an older snapshot still has. That is a conflict, which a retry resolves.
+// failIfRestarted precedes the report of a duplicate. After TRUNCATE RESTART IDENTITY, or a move of its counter, a
+// sequence gives the values of rows that an older snapshot still has. That is a conflict, which a retry resolves.
 func (r *Executor) failIfRestarted(w *write) {
 	t := w.table
 	hasSequence := func(c int) bool { return t.Columns[c].Sequence != nil }
 	isDrawn := len(r.sequences.reserved) > 0 && w.unique != nil && slices.ContainsFunc(w.unique.Columns, hasSequence)
-	if isDrawn && catalog.HasLostRows(r.Catalog, t.Name, r.since) {
+	switch {
+	case !isDrawn:
+	case r.rowEffects&catalog.RepeatsValues != 0:
+		r.failMoved(t)
+	case catalog.HasLostRows(r.Catalog, t.Name, r.since):
 		r.failChanged(t.Name)
 	}
 }
@@ -233,7 +248,7 @@ func columnWithCounter(t *schema.Table, key string) int {
 // statement was bound.
 func (r *Executor) restartIfMoved(t *schema.Table, c int) {
 	if now, _ := r.latestSequence(t, c); now == nil && !r.halted {
-		r.step, r.halted = (*Executor).restart, true
+		r.restartAttempt()
 	}
 }
 

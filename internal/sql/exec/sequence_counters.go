@@ -10,6 +10,13 @@ import (
 // recordCounters tells the catalog how an edit changes the meaning of counters, so that it can keep
 // concurrent draws from repeating a value; see catalog/counters.go.
 func (d *definer) recordCounters(e *edit) {
+	for c := 0; e.movedFrom != nil && c < len(e.movedFrom.Columns); c++ {
+		if col := &e.movedFrom.Columns[c]; col.Hidden && col.Sequence != nil {
+			if key := e.movedFrom.SequenceKey(col); !d.Txn.OwnsCounter(key) {
+				catalog.MovedRowNumbers(d.Txn, key, d.sequences.read[key])
+			}
+		}
+	}
 	for _, s := range sequencesOf(e.after) {
 		c := e.sourceOf(s.col())
 		if c < 0 || e.source().Columns[c].Sequence == nil || e.source().Database() != e.after.Database() {

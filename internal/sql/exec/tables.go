@@ -25,8 +25,8 @@ type tableState struct {
 	isBinding     bool   // it is looking up the tables that it reads
 	target        string // the table that it writes, and has locked for that
 
-	// targetSince is the catalog clock at which the statement has got the schema of target, if it has
-	// waited for a change of that schema. Otherwise it is 0.
+	// targetSince is the result of catalog.SinceOfWriter, if the statement has waited for a change of the
+	// schema of target. Otherwise it is 0.
 	targetSince uint64
 	// outdated is a schema with which the statement has read rows of a later one, or nil; see outdated.go.
 	outdated *schema.Table
@@ -92,7 +92,7 @@ func (r *Executor) takeDescriptor(name, descriptor string) {
 		t = r.Catalog.Look(r.Txn, name)
 	}
 	if r.awaitsSchema && name == r.target {
-		r.targetSince = r.Catalog.Since(r.Txn)
+		r.targetSince = catalog.SinceOfWriter(r.Catalog, name, r.since)
 	}
 	r.setTable(name, t)
 }

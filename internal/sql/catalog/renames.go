@@ -1,0 +1,86 @@
+package catalog
+
+// RENAME TO drops a table under its old name, so a concurrent writer conflicts with it even if an equal table takes
+// that name. If the same table gets the name back, the writer's rows belong to it, and the conflict is withdrawn.
+
+// tableID identifies a table, whatever its name becomes.
+type tableID struct {
+	firstName string
+	// creator is the ID of the transaction that has created the table, or 0 if the catalog has not seen that.
+	creator uint64
+}
+
+// NamedTable records that t has given a name to a table. from is its former name, or "" if it is new.
+func NamedTable(c *Catalog, t *Txn, name, from string) {
+	id := tableID{firstName: name, creator: t.ID}
+	if from != "" {
+		id = c.ownerSeenBy(t, from)
+	}
+	t.accesses = append(t.accesses, access{kind: tableNamed, name: name, id: &id, isLocked: true})
+}
+
+// ownerSeenBy returns the table that has a name in the view of t.
+func (c *Catalog) ownerSeenBy(t *Txn, name string) tableID {
+	if i := t.last(tableNamed, name); i >= 0 {
+		return *t.accesses[i].id
+	}
+	return c.lastOwnerOf(name)
+}
+
+// lastOwnerOf returns the latest committed table that has had a name.
+func (c *Catalog) lastOwnerOf(name string) tableID {
+	if owner := c.entry(name).owner; owner.firstName != "" {
+		return owner
+	}
+	return tableID{firstName: name}
+}
+
+// MovedRowNumbers records that t has read seen from the counter of a table's row numbers, in order to move it.
+func MovedRowNumbers(t *Txn, key string, seen int64) {
+	k := &Continuation{Seen: seen}
+	t.accesses = append(t.accesses, access{kind: rowNumbersMoved, name: key, continuation: k, isLocked: true})
+}
+
+// withdrawDrops removes the effect DropsTable from each table that t has given its name back. If a writer has
+// reserved row numbers that the moved counter lacks, the renamed tables count as new ones instead.
+func (c *Catalog) withdrawDrops(t *Txn) {
+	repeatsNumbers := false
+	for i := range t.accesses {
+		named := &t.accesses[i]
+		if named.kind == rowNumbersMoved {
+			if count, _, err := c.latestCount(named.name); err != nil || count != named.continuation.Seen {
+				delete(c.rowIDs, named.name)
+				repeatsNumbers = true
+			}
+		}
+		if named.kind != tableNamed {
+			continue
+		}
+		if repeatsNumbers {
+			named.id.creator = t.ID
+		}
+		if *named.id != c.lastOwnerOf(named.name) {
+			continue
+		}
+		for k := range t.accesses[:i] {
+			if a := &t.accesses[k]; a.name == named.name {
+				a.change.Effects &^= DropsTable
+			}
+		}
+	}
+}
+
+// noteOwner records that a committed transaction has given a name to a table.
+func (c *Catalog) noteOwner(name string, id tableID) {
+	cached := c.entry(name)
+	if id == c.lastOwnerOf(name) {
+		cached.noteCommit(committedChange{Change{Effects: DropsTable}, cached.formerOwnerDroppedAt})
+		return
+	}
+	cached.owner = id
+	for _, ch := range cached.changes {
+		if ch.Effects == DropsTable {
+			cached.formerOwnerDroppedAt = ch.at
+		}
+	}
+}
