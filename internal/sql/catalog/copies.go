@@ -198,7 +198,7 @@ func (c *Catalog) checkCopies(t *Txn) error {
 		}
 		for _, order := range c.possibleOrders(t, []string{a.name}) {
 			others := slices.DeleteFunc(order, func(other *Txn) bool { return other == t })
-			isCurrent, err := c.validator.IsCopyCurrent(c, a.original, others)
+			isCurrent, err := c.validator.IsCopyCurrent(c, t, a.original, others)
 			if err != nil {
 				return err
 			}

@@ -25,9 +25,9 @@ type Validator interface {
 	IsSound(c *Catalog, tables []string, order []*Txn) (bool, error)
 	// CheckChildren fails if a row that references a table would lack its parent, or if a crash hides the data.
 	CheckChildren(c *Catalog, parent string, order []*Txn) error
-	// IsCopyCurrent reports whether an original would have no change that its copy has missed. It fails if a
-	// crash hides the data.
-	IsCopyCurrent(c *Catalog, o *Original, order []*Txn) (bool, error)
+	// IsCopyCurrent reports whether t would lose no change of an original that its copy has missed, after the
+	// commits of the others. It fails if a crash hides the data.
+	IsCopyCurrent(c *Catalog, t *Txn, o *Original, others []*Txn) (bool, error)
 }
 
 // SetValidator sets the Validator for later commits.
@@ -49,32 +49,40 @@ type Rewrite struct {
 	// MovesRows is set for RENAME TO. DiscardsRows is set for TRUNCATE and DROP TABLE, unless the transaction
 	// has copied rows of the table.
 	MovesRows, DiscardsRows bool
+	// AdmitsInserts is set for a TRUNCATE that leaves the sequences alone. A row that another transaction inserts
+	// meanwhile counts as inserted after it.
+	AdmitsInserts bool
 	// HasRemovedKeys is set if the statement has removed all rows, and a later one may find and store a row
 	// that it has missed. RemovedKeys then has the sorted keys that it has not missed.
 	HasRemovedKeys bool
 	RemovedKeys    []string
 }
 
-// Rewrote records a Rewrite of t. If t has created or renamed the table, others cannot have changed its rows.
-func Rewrote(t *Txn, r Rewrite) {
+// Rewrote records a Rewrite by a statement of t that has started at the clock since. If t has created or renamed the
+// table, others cannot have changed its rows.
+func Rewrote(t *Txn, r Rewrite, since uint64) {
 	if t.last(tableNamed, r.Table.Name) < 0 {
-		t.accesses = append(t.accesses, access{kind: rowsRewritten, name: r.Table.Name, rewrite: &r})
+		t.accesses = append(t.accesses, access{kind: rowsRewritten, name: r.Table.Name, rewrite: &r, since: since})
 	}
 }
 
 // RewritesOf returns what Rewrote has recorded for a table. It leaves out the rewrites of rows that t has gone on
 // to discard.
-func RewritesOf(t *Txn, table string) (list []*Rewrite) {
+func RewritesOf(c *Catalog, t *Txn, table string) (list []Rewrite) {
 	areDiscarded := false
 	for _, a := range slices.Backward(t.accesses) {
-		switch {
-		case a.kind != rowsRewritten || a.name != table:
-		case a.rewrite.MovesRows || a.rewrite.DiscardsRows:
-			areDiscarded = a.rewrite.DiscardsRows
-			list = append(list, a.rewrite)
-		case !areDiscarded:
-			list = append(list, a.rewrite)
+		if a.kind != rowsRewritten || a.name != table {
+			continue
 		}
+		r := *a.rewrite
+		if r.MovesRows || r.DiscardsRows {
+			areDiscarded = r.DiscardsRows
+		} else if areDiscarded {
+			continue
+		}
+		// An old row that has got a new key looks like a new row.
+		r.AdmitsInserts = r.AdmitsInserts && !c.hasChanged(table, UpdatesRows|MovesRows, a.since)
+		list = append(list, r)
 	}
 	return list
 }

@@ -13,8 +13,8 @@ import (
 
 // IsCopyCurrent implements catalog.Validator. Like a read refresh in CockroachDB, it reads the spans of the
 // copy again. It then examines the rows of the keys that differ.
-func (v *validator) IsCopyCurrent(c *catalog.Catalog, o *catalog.Original, order []*catalog.Txn) (bool, error) {
-	image, err := v.preview(c, o.Table.Name, order)
+func (v *validator) IsCopyCurrent(c *catalog.Catalog, t *catalog.Txn, o *catalog.Original, others []*catalog.Txn) (bool, error) {
+	image, err := v.preview(c, o.Table.Name, others)
 	if err != nil {
 		return false, err
 	}
@@ -23,7 +23,7 @@ func (v *validator) IsCopyCurrent(c *catalog.Catalog, o *catalog.Original, order
 		current = append(current, engine.Pair{Key: key, Value: value})
 	}
 	slices.SortFunc(current, func(a, b engine.Pair) int { return strings.Compare(a.Key, b.Key) })
-	check := copyCheck{original: o, current: current}
+	check := copyCheck{original: o, current: current, written: v.writtenRows(o.Table.Name, t)}
 	return !slices.ContainsFunc(o.ReadSets, check.hasMissedChange), nil
 }
 
@@ -32,6 +32,8 @@ type copyCheck struct {
 	original *catalog.Original
 	// current has the sorted keys of the table.
 	current []engine.Pair
+	// written has the sorted keys of its rows that the transaction writes or deletes.
+	written []string
 	// caughtUp has the rows whose changes each statement is taken to have copied.
 	caughtUp map[*catalog.ReadSet]map[string]bool
 }
@@ -57,6 +59,10 @@ func (check *copyCheck) hasMissedChange(set *catalog.ReadSet) bool {
 				was = latest[span.From]
 			}
 			now := pairsIn(current, span.From, span.To)
+			// A new row that the transaction leaves alone is not lost. IsSound decides whether it may stay.
+			if len(was) == 0 && len(now) > 0 && !hasKey(check.written, now[0].Key) {
+				continue
+			}
 			if losesChange(o, set, was, now) && !check.isCaughtUp(set, was, now) {
 				return true
 			}

@@ -76,6 +76,7 @@ func (d *definer) recordRewrite(e *edit) {
 	rewrite := catalog.Rewrite{Table: e.source(), Rows: e.oldRows}
 	removesRows := e.after == nil || e.truncates
 	rewrite.MovesRows = e.movedFrom != nil
+	rewrite.AdmitsInserts = e.truncates && len(e.counts) == 0
 	rewrite.DiscardsRows = removesRows && !d.isMoved(e) && !catalog.IsSource(d.Txn, e.name)
 	changesLayout := e.rewrites && e.changesDescriptor()
 	rewrite.NeedsAllRows = removesRows || changesLayout || e.replacesSequence()
@@ -92,7 +93,7 @@ func (d *definer) recordRewrite(e *edit) {
 		}
 	}
 	if rewrite.NeedsAllRows || e.oldRows != nil {
-		catalog.Rewrote(d.Txn, rewrite)
+		catalog.Rewrote(d.Txn, rewrite, d.since)
 	}
 }
 
@@ -121,6 +122,8 @@ func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
 		}
 	}
 	record(e.changesDescriptor() && (e.visitsRows() || len(e.listings()) > 0), catalog.ScansRows, nil)
+	// Until a table is referenced, its writers need not lock the guards of the rows that they remove.
+	record(e.before.Children == nil && e.after != nil && e.after.Children != nil, catalog.ScansRows, nil)
 	record(e.after == nil, catalog.DropsTable, nil)
 	restartsSequence := e.truncates && len(e.counts) > 0 && !d.usesTableLocks()
 	record(e.replacesSequence() || restartsSequence, catalog.ReplacesSequence, nil)

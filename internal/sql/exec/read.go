@@ -32,6 +32,8 @@ type reader struct {
 	index   *schema.Index
 	spans   []schema.Span // not yet read
 	skipped uint64        // the columns that need not be decoded, as a bit set
+	// ignored has further columns whose values do not matter, in the same form.
+	ignored uint64
 	// slots is where the statement's expressions read the rows. It is empty if they belong to no plan.
 	slots bind.Range
 	// trustsRows is set if the columns that are not needed are not validated either. The needed
@@ -268,7 +270,7 @@ func (rd *reader) receive(r *Executor) {
 
 // takePairs returns what the latest batch has read.
 func (rd *reader) takePairs(r *Executor) []engine.Pair {
-	r.checkSchema(rd.table, rd.index, rd.skipped, rd.slots)
+	r.checkSchema(rd.table, rd.index, rd.skipped|rd.ignored, rd.slots)
 	pairs := r.pairs
 	r.pairs = r.inline.pairs[:0]
 	if len(pairs) == 1 { // it may be in the run's inline buffer, which the next read overwrites

@@ -393,6 +393,11 @@ func (task *referenceTask) start(r *Executor) {
 	}
 	task.seen = map[string]bool{}
 	task.reader = childReader(task.child, task.fk, task)
+	// lockChild reads the whole row again.
+	task.reader.ignored = allColumns
+	for _, c := range task.fk.Columns {
+		task.reader.ignored &^= 1 << c
+	}
 	if !r.hasStatementSnapshots() {
 		task.latest = newLatestSearch(r, task)
 	}

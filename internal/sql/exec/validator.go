@@ -61,13 +61,18 @@ func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalo
 		if err != nil {
 			return false, err
 		}
-		for _, rewrite := range catalog.RewritesOf(last, name) {
+		for _, rewrite := range catalog.RewritesOf(c, last, name) {
 			before, err := v.preview(c, name, earlier)
 			if err != nil {
 				return false, err
 			}
-			written := v.store.WrittenKeys(rowsOf(name).From, rowsOf(name).To, last.ID)
-			if !before.fits(r, rewrite, written) || before.hasSurvivor(rewrite, &image) {
+			// If the transaction has deleted all rows, it does not matter what they were.
+			isCopied := catalog.IsSource(last, name) || catalog.HasEffect(last, name, catalog.MovesRows)
+			if len(image.pairs) == 0 && !isCopied {
+				rewrite.Rows = nil
+			}
+			written := v.writtenRows(name, last)
+			if !before.fits(r, &rewrite, written) || before.hasSurvivor(&rewrite, written, &image) {
 				return false, nil
 			}
 		}
@@ -123,6 +128,12 @@ func (v *validator) CheckChildren(c *catalog.Catalog, name string, order []*cata
 	return nil
 }
 
+// writtenRows returns the sorted keys of the rows of a table that t writes or deletes.
+func (v *validator) writtenRows(table string, t *catalog.Txn) []string {
+	span := rowsOf(table)
+	return v.store.WrittenKeys(span.From, span.To, t.ID)
+}
+
 func (v *validator) preview(c *catalog.Catalog, name string, order []*catalog.Txn) (tableImage, error) {
 	// Of the characters that follow a table's name in its keys, @ is the greatest.
 	values, err := v.store.Preview(name, schema.PrefixEnd(name+"@"), idsOf(order))
@@ -172,13 +183,16 @@ func (image *tableImage) decode(t *schema.Table) (rows []types.Row, areValid boo
 // transaction of the rewrite writes.
 func (image *tableImage) fits(r *Executor, rewrite *catalog.Rewrite, written []string) bool {
 	isMissed := func(p engine.Pair) bool { return !hasKey(written, p.Key) }
-	if image.table == nil || (rewrite.NeedsAllRows && slices.ContainsFunc(image.pairs, isMissed)) {
+	needsAllRows := rewrite.NeedsAllRows && !rewrite.AdmitsInserts
+	if image.table == nil || (needsAllRows && slices.ContainsFunc(image.pairs, isMissed)) {
 		return false
 	}
+	// The other keys keep their changes. With LAYOUT COLUMNS they include those of a new column.
+	overwritten := tableImage{table: image.table, pairs: slices.DeleteFunc(slices.Clone(image.pairs), isMissed)}
 	// Both lists are in the order of their keys, and the table may have gained rows.
 	expected := rewrite.Rows
-	rows, _ := image.decode(rewrite.Table)
-	if len(expected) > 0 && !image.hasSameValues(rewrite.Table, rows) {
+	rows, _ := overwritten.decode(rewrite.Table)
+	if len(expected) > 0 && !overwritten.hasSameValues(rewrite.Table, rows) {
 		return false
 	}
 	for _, row := range rows {
@@ -190,11 +204,12 @@ func (image *tableImage) fits(r *Executor, rewrite *catalog.Rewrite, written []s
 }
 
 // hasSurvivor reports whether the table has a row that a removal of all rows has missed, and that is still
-// there after the commit.
-func (image *tableImage) hasSurvivor(removal *catalog.Rewrite, after *tableImage) bool {
+// there after the commit. A row that the removal admits counts only if its transaction has written it later.
+func (image *tableImage) hasSurvivor(removal *catalog.Rewrite, written []string, after *tableImage) bool {
 	return removal.HasRemovedKeys && slices.ContainsFunc(image.pairs, func(p engine.Pair) bool {
 		_, remains := slices.BinarySearchFunc(after.pairs, p.Key, compareKey)
-		return remains && !hasKey(removal.RemovedKeys, p.Key)
+		isAdmitted := removal.AdmitsInserts && !hasKey(written, p.Key)
+		return remains && !isAdmitted && !hasKey(removal.RemovedKeys, p.Key)
 	})
 }
 
