@@ -92,31 +92,39 @@ func (c *Clients) Preview(span base.Span, txns []uint64) (values map[string]stri
 	return values, isKnown
 }
 
-// WouldRefuse reports whether one of txns has a conflict with a committed version, or a write-write
-// conflict with an earlier one of them (rules P2.3 and P2.5 in protocol.md).
+// WouldRefuse reports whether one of txns has a conflict with a committed version, or with a write
+// of an earlier one of them (rules P2.3 and P2.5 in protocol.md).
 func (c *Clients) WouldRefuse(txns []uint64) bool {
-	written := map[string]bool{}
+	// earlier has the sorted keys that the transactions so far write.
+	var earlier []string
+	isWritten := func(span base.Span) bool {
+		i, _ := slices.BinarySearch(earlier, span.Lo)
+		return i < len(earlier) && span.Contains(earlier[i])
+	}
 	for _, number := range txns {
 		id := base.TxnID(number)
 		writes, _ := c.writesOf(id)
 		for _, w := range writes {
-			isChecked := w.CheckTS != base.Unchecked
 			span := base.KeySpan(w.Key)
-			if isChecked && (written[w.Key] || c.hasNewerVersion(span, w.CheckTS, id)) {
-				return true
-			}
-			written[w.Key] = true
-		}
-		// Only an active transaction with writes has yet to validate its reads.
-		t := c.findOpen(id)
-		if len(writes) == 0 || t == nil || t.coord == nil || t.coord.Phase != txn.Active {
-			continue
-		}
-		for _, read := range t.coord.AllReads() {
-			if c.hasNewerVersion(read.AsSpan(), max(t.coord.Start, read.ScanTS), id) {
+			if w.CheckTS != base.Unchecked && (isWritten(span) || c.hasNewerVersion(span, w.CheckTS, id)) {
 				return true
 			}
 		}
+		_, isPrepared := c.PreparedByID(number)
+		if t := c.findOpen(id); len(writes) > 0 && !isPrepared {
+			for _, read := range t.coord.AllReads() {
+				// A COMMIT in flight may have validated this read, and then has made later writers wait.
+				isUnvalidated := t.coord.Phase == txn.Active
+				span, readAt := read.AsSpan(), max(t.coord.Start, read.ScanTS)
+				if isWritten(span) || (isUnvalidated && c.hasNewerVersion(span, readAt, id)) {
+					return true
+				}
+			}
+		}
+		for _, w := range writes {
+			earlier = append(earlier, w.Key)
+		}
+		slices.Sort(earlier)
 	}
 	return false
 }

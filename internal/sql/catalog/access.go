@@ -195,7 +195,7 @@ func (t *Txn) SetCount(key string, count int64) {
 }
 
 // rollBackCounters drops the counters whose resets are no longer among the accesses.
-func (t *Txn) rollBackCounters() {
+func (t *Txn) rollBackCounters(keepsLocks bool) {
 	if t.counters == nil {
 		return
 	}
@@ -203,6 +203,11 @@ func (t *Txn) rollBackCounters() {
 	for _, a := range t.accesses {
 		if a.kind == counterReset {
 			n++
+		}
+	}
+	if keepsLocks && (t.Options.Pessimistic || t.Options.Locking) {
+		for _, counter := range t.counters[n:] {
+			t.lockedCounters = append(t.lockedCounters, counter.Key)
 		}
 	}
 	t.counters = t.counters[:n]
@@ -227,6 +232,12 @@ func (t *Txn) TakeRolledBackCounters() (list []Counter) {
 
 // OwnsCounter reports whether t has reset a counter.
 func (t *Txn) OwnsCounter(key string) bool { return t.last(counterReset, key) >= 0 }
+
+// AdvancesCounter reports whether t must read and write a counter itself. That is so if it owns the counter, or has
+// kept its lock after a ROLLBACK TO: a side transaction would wait for that lock forever.
+func AdvancesCounter(t *Txn, key string) bool {
+	return t.OwnsCounter(key) || slices.Contains(t.lockedCounters, key)
+}
 
 // Drew records that t has drawn a value from a sequence, whose counter a side transaction advanced.
 func (t *Txn) Drew(key string) {

@@ -136,6 +136,7 @@ type Txn struct {
 	accesses              []access
 	deferrals             deferrals
 	counters              []Counter // one for each access of the kind counterReset
+	lockedCounters        []string  // see AdvancesCounter
 	hasDrawn              bool      // see UsedSequence
 	hasRolledBackCounters bool
 	hasForgottenLocks     bool
@@ -149,7 +150,7 @@ type access struct {
 	name       string
 	table      *schema.Table // the schema under which the rows were written, or the new schema
 	since      uint64        // the catalog clock of the snapshot that it read
-	isLocked   bool          // a table lock excludes conflicts
+	isLocked   bool          // a table lock excludes conflicts; of a savepoint: ROLLBACK TO keeps locks
 	tablesRead int32         // of a savepoint: how many there were
 	exclusive  int32         // of a savepoint: how many of Catalog.exclusive the transaction had
 	deferrals  *deferrals    // of a savepoint
@@ -199,6 +200,7 @@ func (c *Catalog) Begin(t *Txn) {
 	t.lockedParents, t.removed, t.counters, t.hasRolledBackCounters = nil, nil, nil, false
 	t.watchers = nil
 	t.sources = nil
+	t.lockedCounters = nil
 	t.hasDrawn = false
 }
 
@@ -248,7 +250,7 @@ func (c *Catalog) Sees(t *Txn, op *engine.Op) {
 	switch op.Kind {
 	case engine.OpSavepoint:
 		saved := t.deferrals
-		t.accesses = append(t.accesses, access{kind: savepointMark, name: op.Key, deferrals: &saved,
+		t.accesses = append(t.accesses, access{kind: savepointMark, name: op.Key, deferrals: &saved, isLocked: !op.NoLock,
 			tablesRead: int32(len(t.tablesRead)), exclusive: c.keepExclusive(t, math.MaxInt32)})
 	case engine.OpRollbackTo:
 		t.ForgetLocks()
@@ -256,7 +258,7 @@ func (c *Catalog) Sees(t *Txn, op *engine.Op) {
 			t.accesses, t.deferrals = t.accesses[:i+1], *t.accesses[i].deferrals
 			t.tablesRead = t.tablesRead[:t.accesses[i].tablesRead]
 			c.keepExclusive(t, t.accesses[i].exclusive)
-			t.rollBackCounters()
+			t.rollBackCounters(t.accesses[i].isLocked && !c.Shared)
 		}
 	case engine.OpRelease:
 		if i := t.last(savepointMark, op.Key); i >= 0 {

@@ -27,6 +27,7 @@ func TestStateCoversEveryField(t *testing.T) {
 		"schemaChangedAt":       func() { c.entry("t").schemaChangedAt++ },
 		"owner":                 func() { c.entry("t").owner.firstName = "u" },
 		"formerOwnerDroppedAt":  func() { c.entry("t").formerOwnerDroppedAt++ },
+		"lockedCounters":        func() { txn.lockedCounters = []string{"k"} },
 		"sources":               func() { txn.sources = []string{"t"} },
 		"locks":                 func() { txn.locks = []tableLock{{name: "t"}} },
 		"tablesRead":            func() { txn.tablesRead = []string{"t"} },

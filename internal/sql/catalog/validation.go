@@ -44,14 +44,14 @@ type Rewrite struct {
 	// old rows. A change that affects neither is not lost.
 	Copied      []int
 	Conversions []*bind.Expr
-	// NeedsAllRows is set if the table must have no row that the transaction does not write.
+	// NeedsAllRows is set if the table must have no row that the transaction does not write. Otherwise a row
+	// that another transaction has inserted meanwhile counts as inserted afterwards, if it fits the new schema.
 	NeedsAllRows bool
+	// RemovesRows is set for TRUNCATE, DROP TABLE and RENAME TO.
+	RemovesRows bool
 	// MovesRows is set for RENAME TO. DiscardsRows is set for TRUNCATE and DROP TABLE, unless the transaction
 	// has copied rows of the table.
 	MovesRows, DiscardsRows bool
-	// AdmitsInserts is set for a TRUNCATE that leaves the sequences alone. A row that another transaction inserts
-	// meanwhile counts as inserted after it.
-	AdmitsInserts bool
 	// HasRemovedKeys is set if the statement has removed all rows, and a later one may find and store a row
 	// that it has missed. RemovedKeys then has the sorted keys that it has not missed.
 	HasRemovedKeys bool
@@ -81,7 +81,9 @@ func RewritesOf(c *Catalog, t *Txn, table string) (list []Rewrite) {
 			continue
 		}
 		// An old row that has got a new key looks like a new row.
-		r.AdmitsInserts = r.AdmitsInserts && !c.hasChanged(table, UpdatesRows|MovesRows, a.since)
+		mayMissOldRow := r.RemovesRows && c.hasChanged(table, UpdatesRows|MovesRows, a.since)
+		isReplaced := c.ownerSeenBy(t, table) != c.lastOwnerOf(table)
+		r.NeedsAllRows = r.NeedsAllRows || mayMissOldRow || isReplaced
 		list = append(list, r)
 	}
 	return list

@@ -105,7 +105,7 @@ func (d *definer) latestCount(key string) int64 {
 	case known || d.halted || d.Inspects():
 	case s.reading != key:
 		d.enqueue(engine.Op{Kind: engine.OpGet, Key: key, Filter: irrelevant{}})
-		s.reading, d.inSideTxn = key, !d.Txn.OwnsCounter(key)
+		s.reading, d.inSideTxn = key, !catalog.AdvancesCounter(d.Txn, key)
 	default:
 		if len(d.pairs) > 0 {
 			n, _ = strconv.ParseInt(d.pairs[0].Value, 10, 64) // like INCR, it holds an integer

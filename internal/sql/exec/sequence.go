@@ -301,7 +301,7 @@ func (r *Executor) awaitSequence(t *schema.Table, c int) {
 	case r.halted:
 	case s.awaited == key:
 		r.pairs = nil
-	case r.Txn.OwnsCounter(key):
+	case catalog.AdvancesCounter(r.Txn, key):
 	case waitsForCounter || catalog.IsBeingRedefined(r.Catalog, r.Txn, key):
 		r.enqueue(engine.Op{Kind: engine.OpIncr, Key: key})
 		s.awaited, r.inSideTxn = key, true
@@ -321,7 +321,7 @@ func (r *Executor) storeAssigned() bool {
 	r.Txn.SetCount(key, s.assigned[key])
 	delete(s.assigned, key)
 	s.reserved = slices.DeleteFunc(s.reserved, func(v reservation) bool { return v.key == key })
-	if !r.Txn.OwnsCounter(key) {
+	if !catalog.AdvancesCounter(r.Txn, key) {
 		r.inSideTxn = true
 		r.Txn.Drew(key)
 	}
@@ -471,7 +471,7 @@ func (r *Executor) nextCount(key string, col *schema.Column, remaining int64) (i
 		*r.ddl.counters[key]++
 		return *r.ddl.counters[key], col
 	}
-	s, isOwned := &r.sequences, r.Txn.OwnsCounter(key)
+	s, isOwned := &r.sequences, catalog.AdvancesCounter(r.Txn, key)
 	if n, isAssigned := s.assigned[key]; isAssigned && s.requested == 0 {
 		s.assigned[key]++
 		return n + 1, col
@@ -526,6 +526,7 @@ func (r *Executor) takeCounts(key string, col *schema.Column, cache *catalog.Blo
 		*cache = b
 		return 0
 	}
+	floor := catalog.Floor(r.Catalog, r.Txn, key)
 	if isOwned {
 		catalog.AdvancedOwn(r.Catalog, r.Txn, key, last)
 	} else {
@@ -536,7 +537,7 @@ func (r *Executor) takeCounts(key string, col *schema.Column, cache *catalog.Blo
 	if r.halted || isAmbiguous {
 		return 0
 	}
-	if floor := catalog.Floor(r.Catalog, r.Txn, key); floor != 0 {
+	if floor != 0 {
 		if last <= floor {
 			return floor - last
 		}

@@ -72,7 +72,8 @@ func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalo
 				rewrite.Rows = nil
 			}
 			written := v.writtenRows(name, last)
-			if !before.fits(r, &rewrite, written) || before.hasSurvivor(&rewrite, written, &image) {
+			isLost := !before.fits(r, &rewrite, written) || before.hasSurvivor(&rewrite, written, &image)
+			if isLost || !image.admitsMissedRows(r, rewrite.Table, written) {
 				return false, nil
 			}
 		}
@@ -183,8 +184,7 @@ func (image *tableImage) decode(t *schema.Table) (rows []types.Row, areValid boo
 // transaction of the rewrite writes.
 func (image *tableImage) fits(r *Executor, rewrite *catalog.Rewrite, written []string) bool {
 	isMissed := func(p engine.Pair) bool { return !hasKey(written, p.Key) }
-	needsAllRows := rewrite.NeedsAllRows && !rewrite.AdmitsInserts
-	if image.table == nil || (needsAllRows && slices.ContainsFunc(image.pairs, isMissed)) {
+	if image.table == nil || (rewrite.NeedsAllRows && slices.ContainsFunc(image.pairs, isMissed)) {
 		return false
 	}
 	// The other keys keep their changes. With LAYOUT COLUMNS they include those of a new column.
@@ -208,9 +208,46 @@ func (image *tableImage) fits(r *Executor, rewrite *catalog.Rewrite, written []s
 func (image *tableImage) hasSurvivor(removal *catalog.Rewrite, written []string, after *tableImage) bool {
 	return removal.HasRemovedKeys && slices.ContainsFunc(image.pairs, func(p engine.Pair) bool {
 		_, remains := slices.BinarySearchFunc(after.pairs, p.Key, compareKey)
-		isAdmitted := removal.AdmitsInserts && !hasKey(written, p.Key)
+		isAdmitted := !removal.NeedsAllRows && !hasKey(written, p.Key)
 		return remains && !isAdmitted && !hasKey(removal.RemovedKeys, p.Key)
 	})
+}
+
+// admitsMissedRows reports whether each row that the transaction does not write is stored as an INSERT would store
+// it now, although it was written with the schema old.
+func (image *tableImage) admitsMissedRows(r *Executor, old *schema.Table, written []string) bool {
+	t := image.table
+	if t == nil || t.Descriptor() == old.Descriptor() {
+		return true
+	}
+	for pairs := image.pairs; len(pairs) > 0; {
+		row := make(types.Row, len(t.Columns))
+		n, isValid := t.DecodeRow(pairs, row)
+		if !isValid {
+			return false
+		}
+		isMissed := slices.ContainsFunc(pairs[:n], func(p engine.Pair) bool { return !hasKey(written, p.Key) })
+		if isMissed && !r.isStoredAsNew(old, t, pairs[:n], row) {
+			return false
+		}
+		pairs = pairs[n:]
+	}
+	return true
+}
+
+// isStoredAsNew reports whether some pairs, which are a row of t, have their text in the form of t's types, and
+// lack no default of a column that old does not have.
+func (r *Executor) isStoredAsNew(old, t *schema.Table, pairs []engine.Pair, row types.Row) bool {
+	for c := range t.Columns {
+		col := &t.Columns[c]
+		lacksDefault := row[c].IsNull() && old.Column(col.Name) < 0 && (col.DefaultExpr != nil || col.Sequence != nil)
+		value, err := types.Cast(row[c], col.Decl, false, r.Env.Zone)
+		if lacksDefault || err != nil || value != row[c] {
+			return false
+		}
+	}
+	// With LAYOUT COLUMNS, decode has compared the key, and no statement compares the text of a value.
+	return t.ByColumn || t.EncodeValue(row) == pairs[0].Value
 }
 
 // hasSameValues reports whether the rows, as decoded with an older schema, have lost nothing. An INT column
