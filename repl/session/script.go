@@ -246,7 +246,7 @@ func (s *Sessions) closeErrors(clients ...*client) bool {
 
 // inOrder sorts failures by when they occurred.
 func inOrder(list []Failure) []Failure {
-	slices.SortFunc(list, func(a, b Failure) int { return cmp.Compare(a.order, b.order) })
+	slices.SortStableFunc(list, func(a, b Failure) int { return cmp.Compare(a.order, b.order) })
 	return list
 }
 

@@ -67,7 +67,7 @@ func (t *Txn) Schedule(anomaly *Anomaly) (schedule []Operation) {
 		conflicts = append(conflicts, accesses[i])
 	}
 	schedule = append(schedule, conflicts...)
-	slices.SortFunc(schedule, func(a, b Operation) int { return cmp.Compare(a.Seq, b.Seq) })
+	slices.SortStableFunc(schedule, func(a, b Operation) int { return cmp.Compare(a.Seq, b.Seq) })
 	return schedule
 }
 

@@ -119,7 +119,7 @@ func hottest(seconds []map[string]Key) []Key {
 		}
 	}
 	hot := slices.Collect(maps.Values(all))
-	slices.SortFunc(hot, func(a, b Key) int {
+	slices.SortStableFunc(hot, func(a, b Key) int {
 		return cmp.Or(b.Waits-a.Waits, b.Writes-a.Writes, cmp.Compare(a.Name, b.Name))
 	})
 	return hot[:min(len(hot), maxHotKeys)]

@@ -275,7 +275,7 @@ func (f *File) Rows(t *schema.Table) (columns []int, rows []types.Row, notes []s
 	for _, line := range footnotes {
 		f.Left = append(f.Left, Skipped{Line: line.Number, Why: "footnote"})
 	}
-	slices.SortFunc(f.Left, func(a, b Skipped) int { return a.Line - b.Line })
+	slices.SortStableFunc(f.Left, func(a, b Skipped) int { return a.Line - b.Line })
 	if n := len(f.body); n > 1 && len(f.body[n-1].Cells) == 1 && len(f.body[0].Cells) > 1 {
 		notes = append(notes, fmt.Sprintf("line %d has only one cell, and is imported as a row",
 			f.body[n-1].Number))

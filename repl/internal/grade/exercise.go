@@ -42,7 +42,7 @@ func Exercises() (list []Exercise) {
 		}
 		list = append(list, Exercise{number, name, title, rubric, string(solution)})
 	}
-	slices.SortFunc(list, func(a, b Exercise) int { return a.Number - b.Number })
+	slices.SortStableFunc(list, func(a, b Exercise) int { return a.Number - b.Number })
 	return list
 }
 

@@ -440,7 +440,7 @@ func (k keyText) versionsRead() []detail.Read {
 	if inStep, ok := k.card.Reads[k.Name]; ok {
 		reads = append(reads, inStep)
 	}
-	slices.SortFunc(reads, func(a, b detail.Read) int { return cmp.Compare(a.TS, b.TS) })
+	slices.SortStableFunc(reads, func(a, b detail.Read) int { return cmp.Compare(a.TS, b.TS) })
 	return reads
 }
 

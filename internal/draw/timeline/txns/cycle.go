@@ -43,7 +43,7 @@ func (r *Run) check(txns []*txn) []engine.Anomaly {
 			h.Txns = append(h.Txns, *t.recorded)
 		}
 	}
-	slices.SortFunc(h.Txns, func(a, b engine.HistoryTxn) int { return cmp.Compare(a.ID, b.ID) })
+	slices.SortStableFunc(h.Txns, func(a, b engine.HistoryTxn) int { return cmp.Compare(a.ID, b.ID) })
 	if r.installs != nil {
 		h.Installs = r.installs.of(h.Txns)
 	}
