@@ -217,7 +217,8 @@ func (r *run) checkSerialOrder(got *state) error {
 	var tried []string
 	for _, first := range possibleStatements(r.actors[0].committed) {
 		for _, second := range possibleStatements(r.actors[1].committed) {
-			for _, order := range merges(joinLocked(first), joinLocked(second)) {
+			for _, merged := range merges(r.actors[0].parts(first), r.actors[1].parts(second)) {
+				order := inTransactions(merged)
 				want := r.replay(order)
 				if want == got.String() {
 					return nil
@@ -233,8 +234,8 @@ func (r *run) checkSerialOrder(got *state) error {
 func (r *run) replay(statements []string) string {
 	serial := newRun(r.t, r.pair)
 	defer serial.cluster.close()
-	for _, statement := range split(strings.Join(statements, "; ")) {
-		if statement == "" || strings.HasPrefix(statement, "LOCK") {
+	for _, statement := range statements {
+		if strings.HasPrefix(statement, "LOCK") {
 			continue
 		}
 		if _, err := serial.execute(statement); err != nil {
@@ -264,20 +265,45 @@ func possibleStatements(commits []commit) [][]string {
 	return lists
 }
 
-// joinLocked makes one element of a LOCK TABLE and the two statements that follow it.
-func joinLocked(statements []string) []string {
-	first := slices.IndexFunc(statements, func(s string) bool { return strings.HasPrefix(s, "LOCK") })
-	if first < 0 {
-		return statements
+// part is statements of one actor that no other's statement may come between.
+type part struct {
+	actor      *actor
+	statements []string
+}
+
+// parts makes a part of each statement, but one part of a LOCK TABLE and the two statements that follow it.
+func (a *actor) parts(statements []string) (list []part) {
+	for len(statements) > 0 {
+		n := 1
+		if strings.HasPrefix(statements[0], "LOCK") {
+			n = min(3, len(statements))
+		}
+		list = append(list, part{a, statements[:n]})
+		statements = statements[n:]
 	}
-	end := min(first+3, len(statements))
-	return slices.Concat(statements[:first], []string{strings.Join(statements[first:end], "; ")}, statements[end:])
+	return list
+}
+
+// inTransactions returns the statements of some parts. Adjacent parts of one transaction run in a transaction, so
+// that their constraints are deferred as they were.
+func inTransactions(parts []part) (statements []string) {
+	for i, p := range parts {
+		isTransaction := p.actor.begin != nil
+		if isTransaction && (i == 0 || parts[i-1].actor != p.actor) {
+			statements = append(statements, "BEGIN")
+		}
+		statements = append(statements, p.statements...)
+		if isTransaction && (i == len(parts)-1 || parts[i+1].actor != p.actor) {
+			statements = append(statements, "COMMIT")
+		}
+	}
+	return statements
 }
 
 // merges returns the interleavings of two lists.
-func merges(a, b []string) (all [][]string) {
+func merges(a, b []part) (all [][]part) {
 	if len(a) == 0 || len(b) == 0 {
-		return [][]string{slices.Concat(a, b)}
+		return [][]part{slices.Concat(a, b)}
 	}
 	for _, rest := range merges(a[1:], b) {
 		all = append(all, slices.Concat(a[:1], rest))
