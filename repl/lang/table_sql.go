@@ -90,7 +90,7 @@ var sqlRows = []Row{
 		Does: Transactional | Steps | Portable,
 		Text: "Excludes other writers of the tables until the transaction ends. In the postgres " +
 			"dialect they wait; otherwise the second to commit fails. Under READ COMMITTED the holder " +
-			"then fails only if its DDL conflicts with their rows.",
+			"then fails only if its DDL would damage their rows, or remove a change that its copy has missed.",
 		Example: exampleTable + "BEGIN; LOCK TABLE t; COMMIT"},
 	{Form: "PREPARE name [(type, ...)] AS statement", Stmt: PrepareAs{},
 		Does: Transactional | Portable,

@@ -21,6 +21,8 @@ type Copy struct {
 	Columns []int
 	// IsInPlace is set if the statements write the same table, as in UPDATE t SET new = old.
 	IsInPlace bool
+	// IsQuery is set if the statements only return the values. The client can store those with later statements.
+	IsQuery bool
 	// ReadSets has an element for each statement.
 	ReadSets []*ReadSet
 }
@@ -82,7 +84,8 @@ func HasUncheckedClaim(t *Txn, table string) bool {
 func Copied(t *Txn, c *Copy, since uint64) {
 	for _, a := range t.copiesOf(c.Table.Name) {
 		earlier := a.original.Copy
-		if earlier.Table == c.Table && earlier.IsInPlace == c.IsInPlace && slices.Equal(earlier.Columns, c.Columns) {
+		isAlike := earlier.IsInPlace == c.IsInPlace && earlier.IsQuery == c.IsQuery
+		if isAlike && earlier.Table == c.Table && slices.Equal(earlier.Columns, c.Columns) {
 			earlier.ReadSets = append(earlier.ReadSets, c.ReadSets...)
 			return
 		}
@@ -183,6 +186,11 @@ func (t *Txn) addRemoval(o Original, since uint64) {
 	})
 }
 
+// hasWrittenRows reports whether t has run an INSERT, an UPDATE or a DELETE that has changed a row.
+func (t *Txn) hasWrittenRows() bool {
+	return slices.ContainsFunc(t.accesses, func(a access) bool { return a.kind == rowWrite && a.table.IsTable() })
+}
+
 // checkCopies fails if t has removed an original with a change that its copy has missed, or will miss if a
 // pending transaction commits.
 func (c *Catalog) checkCopies(t *Txn) error {
@@ -191,8 +199,11 @@ func (c *Catalog) checkCopies(t *Txn) error {
 		if a.kind != originalRemoved || !c.isInvalidated(a) {
 			continue
 		}
+		if a.original.IsQuery && !t.hasWrittenRows() {
+			continue
+		}
 		conflict := view.Errorf(engine.ErrConflict,
-			"another transaction wrote rows of %s after this one had copied them.", FormatStored(c, a.name))
+			"another transaction wrote rows of %s after this one had read them, and this one removes them.", FormatStored(c, a.name))
 		if c.validator == nil {
 			return conflict
 		}

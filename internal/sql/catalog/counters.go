@@ -234,7 +234,7 @@ func (c *Catalog) checkContinuations(t *Txn) error {
 		}
 		if exists && a.continuation.mayRepeat(count) {
 			return view.Errorf(engine.ErrConflict,
-				"another transaction drew values that this change of their sequence did not see.")
+				"another transaction drew from a sequence, or restarted it, while this one was changing it.")
 		}
 	}
 	return nil

@@ -40,7 +40,7 @@ func (c *Catalog) RecoverPreparedWrite(txn uint64, key, value string) {
 		if c.tables[name] == nil {
 			return
 		}
-		change := Change{Effects: writesRows | InsertsRows | UpdatesRows}
+		change := Change{Effects: writesRows | InsertsRows | UpdatesRows | drawsValues}
 		a = access{kind: rowWrite, name: name, table: c.tables[name].table, change: change}
 	}
 	i := slices.IndexFunc(c.pending, func(t *Txn) bool { return t.ID == txn })

@@ -44,9 +44,11 @@ type Rewrite struct {
 	// old rows. A change that affects neither is not lost.
 	Copied      []int
 	Conversions []*bind.Expr
-	// NeedsAllRows is set if the table must have no row that the transaction does not write. Otherwise a row
-	// that another transaction has inserted meanwhile counts as inserted afterwards, if it fits the new schema.
+	// NeedsAllRows is set by RewritesOf if the table must have no row that the transaction does not write.
+	// Otherwise a row that another has inserted meanwhile counts as inserted afterwards, if it fits the new schema.
 	NeedsAllRows bool
+	// ReplacesSequence is set if the sequence of a column starts again.
+	ReplacesSequence bool
 	// RemovesRows is set for TRUNCATE, DROP TABLE and RENAME TO.
 	RemovesRows bool
 	// MovesRows is set for RENAME TO. DiscardsRows is set for TRUNCATE and DROP TABLE, unless the transaction
@@ -83,7 +85,8 @@ func RewritesOf(c *Catalog, t *Txn, table string) (list []Rewrite) {
 		// An old row that has got a new key looks like a new row.
 		mayMissOldRow := r.RemovesRows && c.hasChanged(table, UpdatesRows|MovesRows, a.since)
 		isReplaced := c.ownerSeenBy(t, table) != c.lastOwnerOf(table)
-		r.NeedsAllRows = r.NeedsAllRows || mayMissOldRow || isReplaced
+		mayRepeatValue := r.ReplacesSequence && c.hasChanged(table, drawsValues, a.since)
+		r.NeedsAllRows = mayMissOldRow || isReplaced || mayRepeatValue
 		list = append(list, r)
 	}
 	return list

@@ -12,10 +12,17 @@ import (
 	"conclave/internal/sql/schema"
 )
 
-// noteScan is called for each scan that a statement opens. It notes those whose values the statement stores.
+// noteScan is called for each scan that a statement opens. It notes those whose values the statement stores, and
+// those of a query under LOCK TABLE, whose values the client may store.
 func (r *Executor) noteScan(n *plan.Scan) {
 	st := r.Statement
 	if st == nil || r.isAutocommit() {
+		return
+	}
+	if r.isQuery() {
+		if !r.Env.Postgres && catalog.HasUncheckedClaim(r.Txn, n.Table.Name) && r.readsUnlockedRows(n) {
+			r.noteCopiedScan(n)
+		}
 		return
 	}
 	isTarget := n.Table.Name == r.target
@@ -30,6 +37,8 @@ func (r *Executor) noteScan(n *plan.Scan) {
 		r.noteCopiedScan(n)
 	}
 }
+
+func (r *Executor) isQuery() bool { return r.Statement.Kind == parse.Select && !r.Statement.Writes() }
 
 // readsUnlockedRows reports whether the locks of the transaction do not keep the rows of a scan from changing
 // afterwards (catalog/copies.go).
@@ -64,7 +73,9 @@ func (r *Executor) noteCopiedScan(n *plan.Scan) {
 	if at < 0 {
 		at = len(r.copying.copies)
 		r.copying.copies = append(r.copying.copies,
-			&catalog.Copy{Table: n.Table, IsInPlace: n.Table.Name == r.target, ReadSets: []*catalog.ReadSet{{}}})
+			&catalog.Copy{
+				Table: n.Table, IsInPlace: n.Table.Name == r.target, IsQuery: r.isQuery(), ReadSets: []*catalog.ReadSet{{}},
+			})
 	}
 	c := r.copying.copies[at]
 	for i := range n.Table.Columns {
@@ -115,6 +126,9 @@ func (r *Executor) noteCopiedRead(op *engine.Op, got *engine.Result) {
 // recordCopies reports the reads of a statement that has succeeded.
 func (r *Executor) recordCopies() {
 	for _, c := range r.copying.copies {
+		if c.IsQuery && c.Columns == nil { // as in count(*)
+			continue
+		}
 		set := c.ReadSets[0]
 		set.Target = cmp.Or(r.target, r.Name)
 		set.Since = r.since

@@ -22,7 +22,7 @@ func (v *validator) IsCopyCurrent(c *catalog.Catalog, t *catalog.Txn, o *catalog
 	for key, value := range image.indexKeys {
 		current = append(current, engine.Pair{Key: key, Value: value})
 	}
-	slices.SortFunc(current, func(a, b engine.Pair) int { return strings.Compare(a.Key, b.Key) })
+	slices.SortStableFunc(current, func(a, b engine.Pair) int { return strings.Compare(a.Key, b.Key) })
 	check := copyCheck{original: o, current: current, written: v.writtenRows(o.Table.Name, t)}
 	return !slices.ContainsFunc(o.ReadSets, check.hasMissedChange), nil
 }
@@ -73,7 +73,8 @@ func (check *copyCheck) hasMissedChange(set *catalog.ReadSet) bool {
 
 // isCaughtUp reports whether a later statement has made up for the change of a row from was to now, which one has
 // missed. It must have read that row and those columns again, and have written the same table. It must also have
-// written a row for each such change, which ON CONFLICT DO NOTHING does not do for an update.
+// written a row for each such change, which ON CONFLICT DO NOTHING does not do for an update. If a query has missed
+// the change, any later read of the row suffices, because it is unknown what the client stores.
 func (check *copyCheck) isCaughtUp(missed *catalog.ReadSet, was, now []engine.Pair) bool {
 	o, isDeleted := check.original, len(now) == 0
 	pairs := now
@@ -82,14 +83,16 @@ func (check *copyCheck) isCaughtUp(missed *catalog.ReadSet, was, now []engine.Pa
 	}
 	for _, c := range o.All {
 		lacksColumn := slices.ContainsFunc(o.Part, func(column int) bool { return !slices.Contains(c.Columns, column) })
-		if c.Table.Descriptor() != o.Table.Descriptor() || (lacksColumn && !isDeleted) {
-			continue
-		}
 		for _, later := range c.ReadSets {
-			if later.Since <= missed.Since || later.Target != missed.Target || !hasSelected(later, c.Table, pairs) {
+			isSameSchema := c.Table.Descriptor() == o.Table.Descriptor()
+			switch {
+			case later.Since <= missed.Since || !isSameSchema || !hasSelected(later, c.Table, pairs):
 				continue
-			}
-			if isDeleted && missed.IsErased {
+			case o.IsQuery:
+				return true
+			case later.Target != missed.Target || (lacksColumn && !isDeleted):
+				continue
+			case isDeleted && missed.IsErased:
 				return true
 			}
 			numWritten := later.NumStored

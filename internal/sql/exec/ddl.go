@@ -221,6 +221,10 @@ func (d *definer) seal() {
 			d.resetSequences(e)
 			d.lockImpliedModes(e)
 			_, err := bind.RulesOf(t, d.Env.Postgres)
+			if err != nil && e.converted != nil && !d.Env.ChecksStrictly() {
+				sqlerr.InStoredText(err, "a default, a CHECK or an index of "+d.names().format(e.name)).
+					Advise("DROP that first, and define it again afterwards.")
+			}
 			d.fail(err)
 			d.fail(t.ValidateIndexes())
 			if d.Catalog.Shared && hasDeferrableIndex(t) {

@@ -79,7 +79,7 @@ func (d *definer) recordRewrite(e *edit) {
 	rewrite.RemovesRows = removesRows
 	rewrite.DiscardsRows = removesRows && !d.isMoved(e) && !catalog.IsSource(d.Txn, e.name)
 	changesLayout := e.rewrites && e.changesDescriptor()
-	rewrite.NeedsAllRows = e.replacesSequence() || (e.truncates && len(e.counts) > 0)
+	rewrite.ReplacesSequence = e.replacesSequence() || (e.truncates && len(e.counts) > 0)
 	if removesRows && d.hasStatementSnapshots() && !d.excludesChanges(e.name) {
 		rewrite.HasRemovedKeys = true
 		rewrite.RemovedKeys = d.writtenKeys(rowsOf(e.name))
@@ -92,7 +92,7 @@ func (d *definer) recordRewrite(e *edit) {
 			rewrite.Copied = append(rewrite.Copied, was)
 		}
 	}
-	if rewrite.NeedsAllRows || removesRows || changesLayout || e.oldRows != nil {
+	if rewrite.ReplacesSequence || removesRows || changesLayout || e.oldRows != nil {
 		catalog.Rewrote(d.Txn, rewrite, d.since)
 	}
 }

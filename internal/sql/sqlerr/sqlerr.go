@@ -223,6 +223,13 @@ func (e *Error) At(p Pos) *Error {
 	return e
 }
 
+// InStoredText replaces the position of e, which is not in the statement, by the name of a place. It returns e.
+func InStoredText(e *Error, place string) *Error {
+	e.What = strings.TrimSuffix(strings.TrimSuffix(e.What, "."), positionSuffix(e.at)) + ", in " + place + "."
+	e.at = Pos{}
+	return e
+}
+
 func positionSuffix(p Pos) string { return fmt.Sprintf(" (line %d, column %d)", p.Line, p.Col) }
 
 // WithCode sets conclave's error code, and returns e.
