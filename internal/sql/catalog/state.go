@@ -38,7 +38,7 @@ func (c *Catalog) State(t *Txn) string {
 			fmt.Fprintln(&b, a.keys)
 		}
 		if r := a.rewrite; r != nil {
-			fmt.Fprintln(&b, r.Rows, r.ReplacesSequence, r.RemovesRows, r.DiscardsRows, r.RemovedKeys)
+			fmt.Fprintln(&b, r.Rows, r.NewKeys, r.ReplacesSequence, r.RemovesRows, r.DiscardsRows, r.RemovedKeys)
 		}
 		if o := a.original; o != nil {
 			fmt.Fprintln(&b, o.Part, o.IsRemovedWithRows)

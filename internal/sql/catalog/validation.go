@@ -44,6 +44,8 @@ type Rewrite struct {
 	// old rows. A change that affects neither is not lost.
 	Copied      []int
 	Conversions []*bind.Expr
+	// NewKeys has the sorted keys that the statement gives to rows without checking that they are still unused.
+	NewKeys []string
 	// NeedsAllRows is set by RewritesOf if the table must have no row that the transaction does not write.
 	// Otherwise a row that another has inserted meanwhile counts as inserted afterwards, if it fits the new schema.
 	NeedsAllRows bool

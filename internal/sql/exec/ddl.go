@@ -66,8 +66,8 @@ type edit struct {
 	nulledColumns []string
 	// respelledColumns has those of them in which the stored text of a value has changed.
 	respelledColumns []string
-	// ownKeys has the sorted keys of rows that the transaction has written before the statement, if oldRows
-	// is needed.
+	// ownKeys has the sorted keys of rows that the transaction has written before the statement, if the
+	// store does not check the writes of a rewrite.
 	ownKeys []string
 	// replacesKey is set if the edit replaces a referenced column, and leaves the check of the children to COMMIT.
 	replacesKey bool

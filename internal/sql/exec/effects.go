@@ -92,9 +92,27 @@ func (d *definer) recordRewrite(e *edit) {
 			rewrite.Copied = append(rewrite.Copied, was)
 		}
 	}
-	if rewrite.ReplacesSequence || removesRows || changesLayout || e.oldRows != nil {
+	rewrite.NewKeys = d.uncheckedNewKeys(e)
+	readsRows := e.oldRows != nil || rewrite.NewKeys != nil
+	if rewrite.ReplacesSequence || removesRows || changesLayout || readsRows {
 		catalog.Rewrote(d.Txn, rewrite, d.since)
 	}
+}
+
+// uncheckedNewKeys returns the sorted keys to which a rewrite has moved rows, if a concurrent INSERT can take them
+// unnoticed.
+func (d *definer) uncheckedNewKeys(e *edit) (keys []string) {
+	if !e.rewrites || e.before == nil || !d.hasStatementSnapshots() || d.excludesChanges(e.name) {
+		return nil
+	}
+	for i := range d.writes {
+		w := &d.writes[i]
+		isNewRow := w.exists && !w.existed && w.unique == &e.after.Key
+		if isNewRow && !hasKey(e.ownKeys, w.key) {
+			keys = append(keys, w.key)
+		}
+	}
+	return keys
 }
 
 // replacesSequence reports whether the edit drops a column, and adds one with its name and a sequence.
@@ -162,11 +180,12 @@ func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
 // noteRow is called with each row that the edit visits, as it was and as it becomes.
 func (d *definer) noteRow(e *edit, old, row types.Row) {
 	source := e.source()
-	isUnchecked := d.hasStatementSnapshots() && !d.Txn.Options.Locking
-	if e.rewrites && isUnchecked && !d.excludesChanges(source.Name) {
-		if !e.hasRows {
-			e.ownKeys = d.writtenKeys(rowsOf(source.Name))
-		}
+	isUnchecked := e.rewrites && d.hasStatementSnapshots() && !d.excludesChanges(source.Name)
+	if isUnchecked && !e.hasRows {
+		e.ownKeys = d.writtenKeys(rowsOf(source.Name))
+	}
+	// Under two-phase locking, the rows that it has read stay as they are.
+	if isUnchecked && !d.Txn.Options.Locking {
 		// A row that the transaction has written is checked as part of that write.
 		isShared := func(key string) bool { return !hasKey(e.ownKeys, key) }
 		if e.ownKeys == nil || slices.ContainsFunc(source.KeysOf(source.RowKey(old)), isShared) {

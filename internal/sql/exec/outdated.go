@@ -37,6 +37,11 @@ func (r *Executor) checkSchema(t *schema.Table, index *schema.Index, skipped uin
 		skipped = allColumns
 	}
 	now, isNewer := r.newerSchema(t)
+	if isNewer && len(r.pairs) == 0 && hasLostLabel(t, now, index) {
+		r.outdated = t
+		r.hasMisread = true
+		return
+	}
 	if !isNewer || canRead(t, now, index, skipped) {
 		return
 	}
@@ -47,6 +52,23 @@ func (r *Executor) checkSchema(t *schema.Table, index *schema.Index, skipped uin
 		r.outdated = t
 		r.hasMisread = true
 	}
+}
+
+// hasLostLabel reports whether RENAME VALUE has changed an enum in an index of old. A search for the former label
+// then finds no row. now may be nil.
+func hasLostLabel(old, now *schema.Table, index *schema.Index) bool {
+	for _, c := range index.Columns {
+		was := &old.Columns[c]
+		if !was.Decl.IsEnum() || now == nil || now.Column(was.Name) < 0 {
+			continue
+		}
+		is := now.Columns[now.Column(was.Name)].Decl
+		isLost := func(label string) bool { return !slices.Contains(is.Labels(), label) }
+		if is.IsEnum() && slices.ContainsFunc(was.Decl.Labels(), isLost) {
+			return true
+		}
+	}
+	return false
 }
 
 // canIgnoreChanges reports whether a read through an index of old has a correct result, although now is

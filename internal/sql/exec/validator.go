@@ -187,6 +187,9 @@ func (image *tableImage) fits(r *Executor, rewrite *catalog.Rewrite, written []s
 	if image.table == nil || (rewrite.NeedsAllRows && slices.ContainsFunc(image.pairs, isMissed)) {
 		return false
 	}
+	if slices.ContainsFunc(image.pairs, func(p engine.Pair) bool { return hasKey(rewrite.NewKeys, p.Key) }) {
+		return false
+	}
 	// The other keys keep their changes. With LAYOUT COLUMNS they include those of a new column.
 	overwritten := tableImage{table: image.table, pairs: slices.DeleteFunc(slices.Clone(image.pairs), isMissed)}
 	// Both lists are in the order of their keys, and the table may have gained rows.
