@@ -27,6 +27,11 @@ func (c *Catalog) ownerSeenBy(t *Txn, name string) tableID {
 	return c.lastOwnerOf(name)
 }
 
+// hasNewOwner reports whether t has given a name to another table than the one that others know by it.
+func (c *Catalog) hasNewOwner(t *Txn, name string) bool {
+	return c.ownerSeenBy(t, name) != c.lastOwnerOf(name)
+}
+
 // lastOwnerOf returns the latest committed table that has had a name.
 func (c *Catalog) lastOwnerOf(name string) tableID {
 	if owner := c.entry(name).owner; owner.firstName != "" {

@@ -62,10 +62,10 @@ type Rewrite struct {
 	RemovedKeys    []string
 }
 
-// Rewrote records a Rewrite by a statement of t that has started at the clock since. If t has created or renamed the
-// table, others cannot have changed its rows.
-func Rewrote(t *Txn, r Rewrite, since uint64) {
-	if t.last(tableNamed, r.Table.Name) < 0 {
+// Rewrote records a Rewrite by a statement of t that has started at the clock since. If t has given the table a
+// new name, others cannot have changed the rows under that.
+func Rewrote(c *Catalog, t *Txn, r Rewrite, since uint64) {
+	if !c.hasNewOwner(t, r.Table.Name) {
 		t.accesses = append(t.accesses, access{kind: rowsRewritten, name: r.Table.Name, rewrite: &r, since: since})
 	}
 }
@@ -86,9 +86,8 @@ func RewritesOf(c *Catalog, t *Txn, table string) (list []Rewrite) {
 		}
 		// An old row that has got a new key looks like a new row.
 		mayMissOldRow := r.RemovesRows && c.hasChanged(table, UpdatesRows|MovesRows, a.since)
-		isReplaced := c.ownerSeenBy(t, table) != c.lastOwnerOf(table)
 		mayRepeatValue := r.ReplacesSequence && c.hasChanged(table, drawsValues, a.since)
-		r.NeedsAllRows = mayMissOldRow || isReplaced || mayRepeatValue
+		r.NeedsAllRows = mayMissOldRow || mayRepeatValue || c.hasNewOwner(t, table)
 		list = append(list, r)
 	}
 	return list

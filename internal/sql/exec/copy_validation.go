@@ -13,7 +13,9 @@ import (
 
 // IsCopyCurrent implements catalog.Validator. Like a read refresh in CockroachDB, it reads the spans of the
 // copy again. It then examines the rows of the keys that differ.
-func (v *validator) IsCopyCurrent(c *catalog.Catalog, t *catalog.Txn, o *catalog.Original, others []*catalog.Txn) (bool, error) {
+func (v *validator) IsCopyCurrent(
+	c *catalog.Catalog, t *catalog.Txn, o *catalog.Original, others []*catalog.Txn,
+) (bool, error) {
 	image, err := v.preview(c, o.Table.Name, others)
 	if err != nil {
 		return false, err

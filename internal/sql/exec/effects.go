@@ -95,7 +95,7 @@ func (d *definer) recordRewrite(e *edit) {
 	rewrite.NewKeys = d.uncheckedNewKeys(e)
 	readsRows := e.oldRows != nil || rewrite.NewKeys != nil
 	if rewrite.ReplacesSequence || removesRows || changesLayout || readsRows {
-		catalog.Rewrote(d.Txn, rewrite, d.since)
+		catalog.Rewrote(d.Catalog, d.Txn, rewrite, d.since)
 	}
 }
 
