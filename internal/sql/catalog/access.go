@@ -207,7 +207,7 @@ func (t *Txn) rollBackCounters(keepsLocks bool) {
 	}
 	if keepsLocks && (t.Options.Pessimistic || t.Options.Locking) {
 		for _, counter := range t.counters[n:] {
-			t.lockedCounters = append(t.lockedCounters, counter.Key)
+			lazymap.Set(&t.lockedCounters, counter.Key, true)
 		}
 	}
 	t.counters = t.counters[:n]
@@ -236,7 +236,7 @@ func (t *Txn) OwnsCounter(key string) bool { return t.last(counterReset, key) >=
 // AdvancesCounter reports whether t must read and write a counter itself. That is so if it owns the counter, or has
 // kept its lock after a ROLLBACK TO: a side transaction would wait for that lock forever.
 func AdvancesCounter(t *Txn, key string) bool {
-	return t.OwnsCounter(key) || slices.Contains(t.lockedCounters, key)
+	return t.OwnsCounter(key) || t.lockedCounters[key]
 }
 
 // Drew records that t has drawn a value from a sequence, whose counter a side transaction advanced.

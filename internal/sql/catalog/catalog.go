@@ -127,7 +127,7 @@ type Txn struct {
 	firstDrawAt           uint64 // the clock at which hasDrawn was set
 	locks                 []tableLock
 	tablesRead            []string        // see Read
-	sources               []string        // see UsedAsSource
+	sources               map[string]bool // see UsedAsSource
 	drawn                 []string        // the counters that it has advanced outside the transaction
 	changedRows           map[string]bool // the rows with foreign keys that it has updated or deleted
 	lockedParents         map[string]bool // see LockedParent
@@ -135,9 +135,9 @@ type Txn struct {
 	watchers              map[string]RowWatcher
 	accesses              []access
 	deferrals             deferrals
-	counters              []Counter // one for each access of the kind counterReset
-	lockedCounters        []string  // see AdvancesCounter
-	hasDrawn              bool      // see UsedSequence
+	counters              []Counter       // one for each access of the kind counterReset
+	lockedCounters        map[string]bool // see AdvancesCounter
+	hasDrawn              bool            // see UsedSequence
 	hasRolledBackCounters bool
 	hasForgottenLocks     bool
 	outcomeUnknown        bool // its COMMIT returned without a known outcome

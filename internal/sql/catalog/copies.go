@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/types"
 )
@@ -63,14 +64,10 @@ type Original struct {
 }
 
 // UsedAsSource records that a statement of t reads a table, and writes another.
-func UsedAsSource(t *Txn, table string) {
-	if !IsSource(t, table) {
-		t.sources = append(t.sources, table)
-	}
-}
+func UsedAsSource(t *Txn, table string) { lazymap.Set(&t.sources, table, true) }
 
 // IsSource reports whether UsedAsSource has recorded a table.
-func IsSource(t *Txn, table string) bool { return slices.Contains(t.sources, table) }
+func IsSource(t *Txn, table string) bool { return t.sources[table] }
 
 // HasUncheckedClaim reports whether t has locked a table, but does not conflict with its writers.
 func HasUncheckedClaim(t *Txn, table string) bool {
@@ -203,7 +200,8 @@ func (c *Catalog) checkCopies(t *Txn) error {
 			continue
 		}
 		conflict := view.Errorf(engine.ErrConflict,
-			"another transaction wrote rows of %s after this one had read them, and this one removes them.", FormatStored(c, a.name))
+			"another transaction wrote rows of %s after this one had read them, and this one removes them.",
+			FormatStored(c, a.name))
 		if c.validator == nil {
 			return conflict
 		}

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -114,11 +115,12 @@ type Continuation struct {
 	Old, New schema.Column
 	// Seen is the count that the statement has read.
 	Seen int64
-	// Count is the count from which New goes on. It is nil if the counter is left as it is.
-	Count *int64
+	// Count is the count from which New goes on, under NewKey. It is nil if the counter is left as it is.
+	Count  *int64
+	NewKey string
 
-	// hasDrawn is set once the transaction has used New with a counter that others still use with Old.
-	hasDrawn bool
+	// own has the counts that the transaction has drawn with New, from a counter that others still use with Old.
+	own []Block
 }
 
 // Continued records a continuation of the counter with the given key.
@@ -126,17 +128,59 @@ func Continued(t *Txn, key string, k *Continuation) {
 	t.accesses = append(t.accesses, access{kind: counterContinued, name: key, continuation: k, isLocked: true})
 }
 
+// ContinuedAgain records that t has read a counter that it owns, and lets the sequence go on as in next. Other
+// transactions still draw from the counter of its first continuation.
+func ContinuedAgain(t *Txn, key string, next Continuation) {
+	for i, a := range t.accesses {
+		if a.kind != counterContinued || a.continuation.NewKey != key || t.isSuperseded(i) {
+			continue
+		}
+		k := *a.continuation
+		k.NewKey = next.NewKey
+		// If t has drawn meanwhile, its first value remains the one that others must not reach.
+		if k.Count != nil && next.Count != nil && *k.Count == next.Seen {
+			k.New = next.New
+			k.Count = next.Count
+		}
+		Continued(t, a.name, &k)
+	}
+}
+
+// isSuperseded reports whether a later statement has written the counter of the continuation with the index i. That
+// has restarted or dropped the sequence, or has called ContinuedAgain. The values that t has drawn before still count.
+func (t *Txn) isSuperseded(i int) bool {
+	k, counters := t.accesses[i].continuation, t.counters
+	for _, a := range t.accesses[:i] {
+		if a.kind == counterReset {
+			counters = counters[1:]
+		}
+	}
+	hasKey := func(c Counter) bool { return c.Key == k.NewKey }
+	own := slices.IndexFunc(counters, hasKey)
+	return k.Count != nil && own >= 0 && !counters[own].isChanged && slices.ContainsFunc(counters[own+1:], hasKey)
+}
+
+// isOwn reports whether the transaction has drawn a count.
+func (k *Continuation) isOwn(count int64) bool {
+	i, _ := slices.BinarySearchFunc(k.own, count, func(b Block, n int64) int { return cmp.Compare(b.Last, n) })
+	return i < len(k.own) && k.own[i].Next <= count
+}
+
 // mayRepeat reports whether the new definition may give a value again, if the old one has reached count.
 // With INCREMENT 10 after the value 3, the next is 13. So other transactions may draw 4 to 12.
 func (k *Continuation) mayRepeat(count int64) bool {
-	if count == k.Seen {
+	lastOfOthers := count
+	if n := len(k.own); n > 0 && k.own[n-1].Last == count {
+		lastOfOthers = k.own[n-1].Next - 1
+	}
+	if lastOfOthers == k.Seen {
 		return false
 	}
 	isAscending := k.Old.Sequence.Step > 0
-	if k.hasDrawn || isAscending != (k.New.Sequence.Step > 0) {
+	if isAscending != (k.New.Sequence.Step > 0) || k.sharesValue(lastOfOthers) {
 		return true
 	}
-	last, _ := k.Old.NthValue(count)
+	last, _ := k.Old.NthValue(lastOfOthers)
 	if k.Count != nil {
 		count = *k.Count
 	}
@@ -147,15 +191,30 @@ func (k *Continuation) mayRepeat(count int64) bool {
 	return next >= last
 }
 
+// sharesValue reports whether the transaction has drawn a value that others have drawn too, up to count.
+func (k *Continuation) sharesValue(count int64) bool {
+	for _, b := range k.own {
+		for n := b.Next; n <= b.Last; n++ {
+			value, _ := k.New.NthValue(n)
+			before, err := k.Old.CountBefore(value)
+			if err == nil && before < count && !k.isOwn(before+1) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // Advanced records that a side transaction of t has moved a counter from one count to another. It
 // returns a conflict if it is too late to stop DDL that will give those values again.
 func Advanced(c *Catalog, t *Txn, key string, from, to int64) error {
-	if i := t.last(counterContinued, key); i >= 0 {
+	if i := t.last(counterContinued, key); i >= 0 && from < to {
 		k := t.accesses[i].continuation
-		if !k.mayRepeat(from) {
-			k.Seen = to
+		if n := len(k.own); n > 0 && k.own[n-1].Last == from {
+			k.own[n-1].Last = to
+		} else {
+			k.own = append(k.own, Block{Next: from + 1, Last: to})
 		}
-		k.hasDrawn = true
 	}
 	for _, other := range c.pending {
 		i := other.last(counterContinued, key)
@@ -170,7 +229,9 @@ func Advanced(c *Catalog, t *Txn, key string, from, to int64) error {
 func Assigned(c *Catalog, t *Txn, key string, count int64) error {
 	c.setFloor(key, 0)
 	if i := t.last(counterContinued, key); i >= 0 {
-		t.accesses[i].continuation.Seen = count
+		k := t.accesses[i].continuation
+		k.Seen = count
+		k.own = nil
 	}
 	return Advanced(c, t, key, count, count)
 }
@@ -194,7 +255,7 @@ func (c *Catalog) latestCount(key string) (count int64, exists bool, err error) 
 func CatchUpCounters(c *Catalog, t *Txn) (mustWrite bool) {
 	for i := 0; t.counters != nil && i < len(t.accesses); i++ {
 		a := &t.accesses[i]
-		if a.kind != counterContinued {
+		if a.kind != counterContinued || t.isSuperseded(i) {
 			continue
 		}
 		k, moved := a.continuation, t.successorOf(a.name)
@@ -224,8 +285,8 @@ func (t *Txn) successorOf(key string) *Counter {
 
 // checkContinuations fails if others have drawn values that t would let a sequence give again.
 func (c *Catalog) checkContinuations(t *Txn) error {
-	for _, a := range t.accesses {
-		if a.kind != counterContinued {
+	for i, a := range t.accesses {
+		if a.kind != counterContinued || t.isSuperseded(i) {
 			continue
 		}
 		count, exists, err := c.latestCount(a.name)

@@ -47,7 +47,7 @@ func (c *Catalog) State(t *Txn) string {
 			}
 		}
 		if k := a.continuation; k != nil {
-			fmt.Fprintln(&b, k.Seen, k.hasDrawn)
+			fmt.Fprintln(&b, k.Seen, k.own)
 		}
 		if a.change.Effects&drawsValues != 0 {
 			fmt.Fprintln(&b, c.hasChanged(a.name, ReplacesSequence, t.firstDrawAt))

@@ -79,9 +79,12 @@ func RewritesOf(c *Catalog, t *Txn, table string) (list []Rewrite) {
 			continue
 		}
 		r := *a.rewrite
-		if r.MovesRows || r.DiscardsRows {
-			areDiscarded = r.DiscardsRows
-		} else if areDiscarded {
+		switch {
+		case r.DiscardsRows:
+			areDiscarded = true
+		case r.MovesRows && c.hasNewOwner(t, table): // the discarded rows were those of another table
+			areDiscarded = false
+		case areDiscarded:
 			continue
 		}
 		// An old row that has got a new key looks like a new row.

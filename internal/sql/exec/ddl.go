@@ -222,7 +222,7 @@ func (d *definer) seal() {
 			d.lockImpliedModes(e)
 			_, err := bind.RulesOf(t, d.Env.Postgres)
 			if err != nil && e.converted != nil && !d.Env.ChecksStrictly() {
-				sqlerr.InStoredText(err, "a default, a CHECK or an index of "+d.names().format(e.name)).
+				sqlerr.InStoredText(err, "a default, a check or an index of "+d.names().format(e.name)).
 					Advise("DROP that first, and define it again afterwards.")
 			}
 			d.fail(err)

@@ -35,11 +35,13 @@ func (d *definer) recordCounters(e *edit) {
 		// The store itself excludes a draw if the counter is locked, or written under a fixed snapshot.
 		isProtected := d.Txn.LockOf(key) == engine.Exclusive || (isWritten && !d.hasStatementSnapshots())
 		seen, isRead := d.sequences.read[key]
-		othersMayDraw := !isProtected && !d.Txn.OwnsCounter(key)
-		if isRead && othersMayDraw && !old.col().Sequence.Cycles {
-			catalog.Continued(d.Txn, key, &catalog.Continuation{
-				Old: *old.col(), New: *s.col(), Seen: seen, Count: d.counters[s.key()],
-			})
+		next := catalog.Continuation{Old: *old.col(), New: *s.col(), Seen: seen, Count: d.counters[s.key()], NewKey: s.key()}
+		switch {
+		case !isRead || old.col().Sequence.Cycles:
+		case d.Txn.OwnsCounter(key):
+			catalog.ContinuedAgain(d.Txn, key, next)
+		case !isProtected:
+			catalog.Continued(d.Txn, key, &next)
 		}
 	}
 }
