@@ -185,13 +185,20 @@ type Counter struct {
 
 // SetCount records the new value of a counter, if t owns that.
 func (t *Txn) SetCount(key string, count int64) {
+	if counter := t.counterOf(key); counter != nil {
+		counter.Count = count
+		counter.isChanged = true
+	}
+}
+
+// counterOf returns the state of a counter that t owns, or nil.
+func (t *Txn) counterOf(key string) *Counter {
 	for i := len(t.counters) - 1; i >= 0; i-- {
 		if t.counters[i].Key == key {
-			t.counters[i].Count = count
-			t.counters[i].isChanged = true
-			return
+			return &t.counters[i]
 		}
 	}
+	return nil
 }
 
 // rollBackCounters drops the counters whose resets are no longer among the accesses.

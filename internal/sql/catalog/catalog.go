@@ -146,11 +146,14 @@ type Txn struct {
 // access records one action of a transaction, of a kind listed below. name is that of the table,
 // savepoint or counter.
 type access struct {
-	kind       accessKind
+	kind     accessKind
+	isLocked bool // a table lock excludes conflicts; of a savepoint: ROLLBACK TO keeps locks
+	// conflicting has the effects of other transactions that invalidate the access.
+	conflicting Effects
+
 	name       string
 	table      *schema.Table // the schema under which the rows were written, or the new schema
 	since      uint64        // the catalog clock of the snapshot that it read
-	isLocked   bool          // a table lock excludes conflicts; of a savepoint: ROLLBACK TO keeps locks
 	tablesRead int32         // of a savepoint: how many there were
 	exclusive  int32         // of a savepoint: how many of Catalog.exclusive the transaction had
 	deferrals  *deferrals    // of a savepoint
@@ -159,12 +162,12 @@ type access struct {
 	keys *[]string
 	// change is what the access does to its table. Its Effects are 0 if it conflicts with nothing.
 	change Change
-	// conflicting has the effects of other transactions that invalidate the access.
-	conflicting Effects
 	// rewrite is set in an access of the kind rowsRewritten.
 	rewrite *Rewrite
-	// continuation is set in an access of the kinds counterContinued and rowNumbersMoved.
-	continuation *Continuation
+	// continuation is set in an access of the kind counterContinued.
+	continuation *continuation
+	// position is set in an access of the kinds sequenceRestarted and rowNumbersMoved.
+	position *counterPosition
 	// original is set in an access of the kinds rowsCopied and originalRemoved.
 	original *Original
 	// id is set in an access of the kind tableNamed.
@@ -187,8 +190,9 @@ const (
 	originalRemoved
 	relationNamed // see NewName
 	indexNamed
-	tableNamed      // see NamedTable
-	rowNumbersMoved // name is the key of their counter
+	tableNamed        // see NamedTable
+	rowNumbersMoved   // name is the key of their counter
+	sequenceRestarted // see Restarted
 )
 
 // Begin records the start of a transaction.
@@ -345,7 +349,8 @@ func (c *Catalog) Commit(t *Txn) error {
 	}
 	c.resolvePending()
 	c.withdrawDrops(t)
-	if err := cmp.Or(c.checkAccesses(t), c.checkContinuations(t), c.checkReplacedKeys(t), c.checkCopies(t)); err != nil {
+	err := cmp.Or(c.checkAccesses(t), c.checkContinuations(t), c.checkRestarts(t), c.checkReplacedKeys(t), c.checkCopies(t))
+	if err != nil {
 		return err
 	}
 	if err := c.checkDependencies(t); err != nil && !c.isLeftToStore(t) {

@@ -27,6 +27,7 @@ const (
 	DropsTable       // DROP TABLE or RENAME TO, even if an equal table takes the name
 	ReplacesSequence // RESTART IDENTITY, or a SERIAL column is dropped and added again
 	drawsValues      // it writes rows after it has drawn from the sequence of a column
+	MovesCounter     // the sequence of a column continues under another counter
 	RepeatsValues    // it writes values from a counter that another transaction has moved or dropped
 
 	ScansRows     // a schema change reads all rows or index entries

@@ -42,8 +42,8 @@ func (c *Catalog) lastOwnerOf(name string) tableID {
 
 // MovedRowNumbers records that t has read seen from the counter of a table's row numbers, in order to move it.
 func MovedRowNumbers(t *Txn, key string, seen int64) {
-	k := &Continuation{Seen: seen}
-	t.accesses = append(t.accesses, access{kind: rowNumbersMoved, name: key, continuation: k, isLocked: true})
+	position := &counterPosition{count: seen}
+	t.accesses = append(t.accesses, access{kind: rowNumbersMoved, name: key, position: position, isLocked: true})
 }
 
 // withdrawDrops removes the effect DropsTable from each table that t has given its name back. If a writer has
@@ -53,7 +53,7 @@ func (c *Catalog) withdrawDrops(t *Txn) {
 	for i := range t.accesses {
 		named := &t.accesses[i]
 		if named.kind == rowNumbersMoved {
-			if count, _, err := c.latestCount(named.name); err != nil || count != named.continuation.Seen {
+			if count, _, err := c.latestCount(named.name); err != nil || count != named.position.count {
 				delete(c.rowIDs, named.name)
 				repeatsNumbers = true
 			}

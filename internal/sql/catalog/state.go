@@ -20,6 +20,14 @@ func (c *Catalog) State(t *Txn) string {
 	for _, key := range slices.Sorted(maps.Keys(c.rowIDs)) {
 		fmt.Fprintln(&b, key, *c.rowIDs[key])
 	}
+	var skipped []string
+	for key, state := range c.counters {
+		if state.floor != 0 || state.gap != (gap{}) {
+			skipped = append(skipped, fmt.Sprintln(key, state.floor, state.gap))
+		}
+	}
+	slices.Sort(skipped)
+	fmt.Fprintln(&b, skipped)
 	for _, name := range slices.Sorted(maps.Keys(c.tables)) {
 		e := c.tables[name]
 		fmt.Fprintln(&b, name, e.table != nil, e.stale || e.isReadByScripts, e.damaged, e.renamedTo)
@@ -47,7 +55,10 @@ func (c *Catalog) State(t *Txn) string {
 			}
 		}
 		if k := a.continuation; k != nil {
-			fmt.Fprintln(&b, k.Seen, k.own)
+			fmt.Fprintln(&b, k.seen, k.own, k.others)
+		}
+		if a.position != nil {
+			fmt.Fprintln(&b, a.position.count)
 		}
 		if a.change.Effects&drawsValues != 0 {
 			fmt.Fprintln(&b, c.hasChanged(a.name, ReplacesSequence, t.firstDrawAt))

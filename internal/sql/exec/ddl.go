@@ -80,6 +80,11 @@ type edit struct {
 // source returns the table from which the rows come, or nil.
 func (e *edit) source() *schema.Table { return cmp.Or(e.before, e.movedFrom) }
 
+// copiesDatabase reports whether the edit is part of CREATE DATABASE with a template.
+func (e *edit) copiesDatabase() bool {
+	return e.movedFrom != nil && e.movedFrom.Database() != e.after.Database()
+}
+
 // formerName returns the name that a renamed table has had, or "".
 func (e *edit) formerName() string {
 	if e.movedFrom == nil {

@@ -218,7 +218,7 @@ func (r *Executor) latestSequence(t *schema.Table, c int) (*schema.Table, int) {
 		return t, c
 	}
 	key := t.SequenceKey(&t.Columns[c])
-	if at := columnWithCounter(now, key); at >= 0 {
+	if at := schema.ColumnWithCounter(now, key); at >= 0 {
 		return now, at
 	}
 	if r.Catalog.Shared {
@@ -227,21 +227,11 @@ func (r *Executor) latestSequence(t *schema.Table, c int) (*schema.Table, int) {
 	// The sequence may have been detached, or its table renamed.
 	for _, name := range r.Catalog.Names() {
 		now = r.Catalog.Look(r.Txn, name)
-		if at := columnWithCounter(now, key); at >= 0 {
+		if at := schema.ColumnWithCounter(now, key); at >= 0 {
 			return now, at
 		}
 	}
 	return nil, 0
-}
-
-// columnWithCounter returns the column of t, which may be nil, whose sequence has a counter, or -1.
-func columnWithCounter(t *schema.Table, key string) int {
-	for i := 0; t != nil && i < len(t.Columns); i++ {
-		if col := &t.Columns[i]; col.Sequence != nil && t.SequenceKey(col) == key {
-			return i
-		}
-	}
-	return -1
 }
 
 // restartIfMoved restarts the statement if the counter of a column's sequence has moved since the
@@ -273,9 +263,7 @@ func (r *Executor) setValue(t *schema.Table, c int, v, isDrawn types.Value) type
 		n++
 	}
 	key := t.SequenceKey(col)
-	if !r.Txn.OwnsCounter(key) {
-		r.failWith(catalog.Assigned(r.Catalog, r.Txn, key, n))
-	}
+	r.failWith(catalog.Assigned(r.Catalog, r.Txn, key, n))
 	if r.halted {
 		return null
 	}
@@ -527,11 +515,7 @@ func (r *Executor) takeCounts(key string, col *schema.Column, cache *catalog.Blo
 		return 0
 	}
 	floor := catalog.Floor(r.Catalog, r.Txn, key)
-	if isOwned {
-		catalog.AdvancedOwn(r.Catalog, r.Txn, key, last)
-	} else {
-		r.failWith(catalog.Advanced(r.Catalog, r.Txn, key, b.Next-1, last))
-	}
+	r.failWith(catalog.Advanced(r.Catalog, r.Txn, key, b.Next-1, last))
 	isAmbiguous := !schema.HaveSameValues(s.requestedFor, col) &&
 		s.numRedefinitions != catalog.NumRedefinitions(r.Catalog, key)
 	if r.halted || isAmbiguous {

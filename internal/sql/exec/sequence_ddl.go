@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
@@ -115,9 +116,10 @@ func (d *definer) alterSequence(e *edit, col *schema.Column, o *parse.SequenceOp
 	case d.Env.OwnsAlteredSequences() && !onlySetsOwner:
 		d.resumeSequence(e, &old, col)
 	case s.Step != old.Sequence.Step || old.Sequence.Cycles:
-		if count := d.latestCount(e.source().SequenceKey(&old)); count != 0 {
+		key := e.source().SequenceKey(&old)
+		if count := d.latestCount(key); count != 0 {
 			last, isDrawn := schema.Position(&old, count)
-			e.resumeAt(col, last, isDrawn)
+			e.resumeAt(col, catalog.SkipGap(d.Catalog, key, last, s.Step), isDrawn)
 		}
 	}
 }
@@ -161,7 +163,7 @@ func (d *definer) resumeSequence(e *edit, old, col *schema.Column) {
 		d.fail(sqlerr.New(sqlerr.InvalidParameter, "the current value %d is not between %d and %d", last,
 			lowest, highest))
 	}
-	e.resumeAt(col, last, isDrawn)
+	e.resumeAt(col, catalog.SkipGap(d.Catalog, key, last, col.Sequence.Step), isDrawn)
 }
 
 // resumeAt makes value the last value of a column's sequence or, unless isDrawn is set, the next.

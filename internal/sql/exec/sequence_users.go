@@ -132,8 +132,7 @@ func (d *definer) sharesFirstName(s sequenceRef, name string) bool {
 
 // followSequences edits the users of each sequence whose column an edit drops, renames or moves.
 func (d *definer) followSequences(e *edit) {
-	isCopy := e.movedFrom != nil && e.movedFrom.Database() != e.after.Database()
-	if !e.source().IsTable() || d.isMoved(e) || isCopy {
+	if !e.source().IsTable() || d.isMoved(e) || e.copiesDatabase() {
 		return
 	}
 	for _, s := range sequencesOf(e.source()) {

@@ -57,6 +57,16 @@ func (t *Table) CounterOf(c *Column) string {
 	return t.SequencePrefix() + escaper.Replace(c.Name)
 }
 
+// ColumnWithCounter returns the column of t, which may be nil, whose sequence has a counter, or -1.
+func ColumnWithCounter(t *Table, key string) int {
+	for i := 0; t != nil && i < len(t.Columns); i++ {
+		if col := &t.Columns[i]; col.Sequence != nil && t.SequenceKey(col) == key {
+			return i
+		}
+	}
+	return -1
+}
+
 // SequencePrefix returns the prefix of the keys of the table's sequences.
 func (t *Table) SequencePrefix() string { return t.Name + "#/" }
 
