@@ -168,7 +168,7 @@ func (s *Sessions) recoverCaches() {
 	})
 	tables := len(s.catalog.Tables(new(sql.Txn)))
 	s.cluster.EachPreparedWrite(s.catalog.RecoverPreparedWrite)
-	catalog.RecoverDeletions(s.catalog, enginehook.Engine.PreparedDeletions(s.cluster))
+	catalog.FinishRecovery(s.catalog, enginehook.Engine.PreparedDeletions(s.cluster))
 	s.jobs.LoadSagas(sagas)
 	s.jobs.RestartDeadlines()
 	// With the seed alone, gen_random_uuid() would repeat the values of the last run.

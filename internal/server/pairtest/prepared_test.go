@@ -140,3 +140,44 @@ func TestTableOfDownNodeHidesOthers(t *testing.T) {
 		}
 	})
 }
+
+func TestPreparedSchemaChangeIsCheckedAfterRestart(t *testing.T) {
+	const (
+		setup = "CREATE SCHEMA z; CREATE SEQUENCE s INCREMENT 2; CREATE TABLE t (x INT PRIMARY KEY, id SERIAL); " +
+			"CREATE TABLE p (id INT PRIMARY KEY); CREATE TABLE c (p INT PRIMARY KEY REFERENCES p, q INT); " +
+			"INSERT INTO p VALUES (1), (2), (3); INSERT INTO c VALUES (1, 2); "
+		draw       = "SELECT nextval('s'), nextval('s')"
+		drawSerial = "SELECT nextval('t_id_seq')"
+	)
+	for _, test := range []struct{ prepared, overlapping, want string }{
+		{"CREATE TABLE z.e (id INT PRIMARY KEY)", "DROP SCHEMA z CASCADE", errcode.Conflict},
+		{"ALTER SEQUENCE s INCREMENT 1", draw, errcode.Conflict},
+		{"ALTER SEQUENCE s INCREMENT 5", draw, ""},
+		{draw + "; ALTER SEQUENCE s RENAME TO r", draw, errcode.Conflict},
+		{draw + "; ALTER SEQUENCE s RESTART", draw, ""},
+		{drawSerial + "; ALTER TABLE t RENAME id TO k; INSERT INTO t VALUES (1)", drawSerial, errcode.Conflict},
+		{drawSerial + "; ALTER SEQUENCE t_id_seq RESTART 100", drawSerial, ""},
+		{"ALTER TABLE c ADD FOREIGN KEY (q) REFERENCES p", "DELETE FROM p WHERE id = 2", errcode.Conflict},
+		{"ALTER TABLE c ADD FOREIGN KEY (q) REFERENCES p", "DELETE FROM p WHERE id = 3", ""},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			dir := t.TempDir()
+			c := newCluster(t, defaultScript, dir)
+			mustRun(t, c, "a", setup+"BEGIN; "+test.prepared+"; PREPARE TRANSACTION 'x'")
+			c.close()
+
+			c = newCluster(t, defaultScript, dir)
+			defer c.close()
+			mustRun(t, c, "b", "BEGIN")
+			poll := c.start("b", test.overlapping)
+			mustRun(t, c, "a", "COMMIT PREPARED 'x'")
+			got := poll()
+			if got != nil && got.code == "" {
+				got = c.start("b", "COMMIT")()
+			}
+			if got == nil || got.code != test.want {
+				t.Errorf("%s beside %s: got %+v, want %q", test.overlapping, test.prepared, got, test.want)
+			}
+		})
+	}
+}

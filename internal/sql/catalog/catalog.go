@@ -44,7 +44,7 @@ type Catalog struct {
 
 	exclusive []exclusiveLock
 
-	// validator is nil until a schema change has run on a simulated cluster.
+	// validator is nil until a statement has called SetValidator.
 	validator Validator
 	// hasValidatedParents is set once a transaction has had the effect validatesParents.
 	hasValidatedParents bool
@@ -111,7 +111,7 @@ type cacheEntry struct {
 	changes []committedChange
 	// owner is the latest table that has been given the name; see lastOwnerOf. formerOwnerDroppedAt is the
 	// clock at which the one before it was dropped or renamed.
-	owner                tableID
+	owner                TableID
 	formerOwnerDroppedAt uint64
 }
 
@@ -170,8 +170,8 @@ type access struct {
 	position *counterPosition
 	// original is set in an access of the kinds rowsCopied and originalRemoved.
 	original *Original
-	// id is set in an access of the kind tableNamed.
-	id *tableID
+	// id is set in an access of the kind tableNamed, and by WroteReplacement.
+	id *TableID
 }
 
 type accessKind uint8
@@ -358,6 +358,10 @@ func (c *Catalog) Commit(t *Txn) error {
 	}
 	c.pending = append(c.pending, t)
 	c.addReplacement(t)
+	// Others may have reserved row numbers since t reset their counter.
+	for _, counter := range t.counters {
+		delete(c.rowIDs, counter.Key)
+	}
 	return nil
 }
 

@@ -61,6 +61,12 @@ func (c *Catalog) countReset(key string) {
 	state.numResets++
 	state.floor = 0
 	lazymap.Set(&c.counters, key, state)
+	// The holder of a table lock can reserve row numbers from the old counter while the COMMIT waits for it.
+	if reserved := c.rowIDs[key]; reserved != nil {
+		if count, _, _ := c.latestCount(key); count < reserved.Last {
+			delete(c.rowIDs, key)
+		}
+	}
 }
 
 // Floor returns the count up to which draws must skip the values of a counter, or 0.

@@ -1,10 +1,12 @@
 package catalog
 
+import "slices"
+
 // RENAME TO drops a table under its old name, so a concurrent writer conflicts with it even if an equal table takes
 // that name. If the same table gets the name back, the writer's rows belong to it, and the conflict is withdrawn.
 
-// tableID identifies a table, whatever its name becomes.
-type tableID struct {
+// TableID identifies a table, whatever its name becomes.
+type TableID struct {
 	firstName string
 	// creator is the ID of the transaction that has created the table, or 0 if the catalog has not seen that.
 	creator uint64
@@ -12,7 +14,7 @@ type tableID struct {
 
 // NamedTable records that t has given a name to a table. from is its former name, or "" if it is new.
 func NamedTable(c *Catalog, t *Txn, name, from string) {
-	id := tableID{firstName: name, creator: t.ID}
+	id := TableID{firstName: name, creator: t.ID}
 	if from != "" {
 		id = c.ownerSeenBy(t, from)
 	}
@@ -20,7 +22,7 @@ func NamedTable(c *Catalog, t *Txn, name, from string) {
 }
 
 // ownerSeenBy returns the table that has a name in the view of t.
-func (c *Catalog) ownerSeenBy(t *Txn, name string) tableID {
+func (c *Catalog) ownerSeenBy(t *Txn, name string) TableID {
 	if i := t.last(tableNamed, name); i >= 0 {
 		return *t.accesses[i].id
 	}
@@ -33,11 +35,39 @@ func (c *Catalog) hasNewOwner(t *Txn, name string) bool {
 }
 
 // lastOwnerOf returns the latest committed table that has had a name.
-func (c *Catalog) lastOwnerOf(name string) tableID {
+func (c *Catalog) lastOwnerOf(name string) TableID {
 	if owner := c.entry(name).owner; owner.firstName != "" {
 		return owner
 	}
-	return tableID{firstName: name}
+	return TableID{firstName: name}
+}
+
+// ReplacementOf returns the latest table that has had a name, if one of that name has been dropped or renamed
+// since a catalog clock.
+func ReplacementOf(c *Catalog, name string, since uint64) (id TableID, isReplaced bool) {
+	if t := c.committer(tableNamed, name); t != nil && c.Store.Outcome(t.ID) == Committed {
+		return c.ownerSeenBy(t, name), true
+	}
+	if c.clock == since || !c.isInvalidatedByCommitted(&access{name: name, conflicting: DropsTable, since: since}) {
+		return id, false
+	}
+	return c.lastOwnerOf(name), true
+}
+
+// WroteReplacement follows t's first WroteRowsOf on a table, if the rows belong to the result of ReplacementOf.
+func WroteReplacement(t *Txn, name string, id TableID) {
+	t.accesses[t.last(rowWrite, name)].id = &id
+}
+
+// mayWriteDroppedTable reports whether the table of an access has been dropped or renamed, or will be if a pending
+// transaction commits.
+func (c *Catalog) mayWriteDroppedTable(a *access) bool {
+	if a.id == nil {
+		return c.hasChanged(a.name, DropsTable, a.since)
+	}
+	mayDrop := func(t *Txn) bool { return HasEffect(t, a.name, DropsTable) && c.Store.Outcome(t.ID) != Committed }
+	id, _ := ReplacementOf(c, a.name, a.since)
+	return id != *a.id || slices.ContainsFunc(c.pending, mayDrop)
 }
 
 // MovedRowNumbers records that t has read seen from the counter of a table's row numbers, in order to move it.
@@ -54,7 +84,6 @@ func (c *Catalog) withdrawDrops(t *Txn) {
 		named := &t.accesses[i]
 		if named.kind == rowNumbersMoved {
 			if count, _, err := c.latestCount(named.name); err != nil || count != named.position.count {
-				delete(c.rowIDs, named.name)
 				repeatsNumbers = true
 			}
 		}
@@ -76,7 +105,7 @@ func (c *Catalog) withdrawDrops(t *Txn) {
 }
 
 // noteOwner records that a committed transaction has given a name to a table.
-func (c *Catalog) noteOwner(name string, id tableID) {
+func (c *Catalog) noteOwner(name string, id TableID) {
 	cached := c.entry(name)
 	if id == c.lastOwnerOf(name) {
 		cached.noteCommit(committedChange{Change{Effects: DropsTable}, cached.formerOwnerDroppedAt})

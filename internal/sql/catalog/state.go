@@ -46,7 +46,7 @@ func (c *Catalog) State(t *Txn) string {
 			fmt.Fprintln(&b, a.keys)
 		}
 		if r := a.rewrite; r != nil {
-			fmt.Fprintln(&b, r.Rows, r.NewKeys, r.ReplacesSequence, r.RemovesRows, r.DiscardsRows, r.RemovedKeys)
+			fmt.Fprintln(&b, r.Kind, r.Rows, r.NewKeys, r.ReplacesSequence, r.FoundKeys)
 		}
 		if o := a.original; o != nil {
 			fmt.Fprintln(&b, o.Part, o.IsRemovedWithRows)
@@ -63,7 +63,7 @@ func (c *Catalog) State(t *Txn) string {
 		if a.change.Effects&drawsValues != 0 {
 			fmt.Fprintln(&b, c.hasChanged(a.name, ReplacesSequence, t.firstDrawAt))
 		}
-		fmt.Fprintln(&b, c.certainlyConflicts(&a), c.mayConflict(&a), c.overlapsValidation(&a))
+		fmt.Fprintln(&b, c.certainlyConflicts(&a), c.mayConflict(&a), c.overlapsValidation(&a), a.id != nil)
 	}
 	return b.String()
 }

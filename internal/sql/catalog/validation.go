@@ -3,10 +3,6 @@ package catalog
 import (
 	"cmp"
 	"slices"
-
-	"conclave/internal/sql/bind"
-	"conclave/internal/sql/schema"
-	"conclave/internal/sql/types"
 )
 
 // Effects (conflicts.go) only show that two transactions may conflict. A conversion of a column and a new
@@ -33,68 +29,9 @@ type Validator interface {
 // SetValidator sets the Validator for later commits.
 func SetValidator(c *Catalog, v Validator) { c.validator = v }
 
-// Rewrite is what a statement that replaces or removes the rows of a table expects of them.
-type Rewrite struct {
-	// Table is the schema with which the statement has read the rows.
-	Table *schema.Table
-	// Rows has the rows whose changes the statement would lose. It is empty if locks or the store
-	// exclude those.
-	Rows []types.Row
-	// Copied has the columns whose values the new rows keep, and Conversions what they compute from the
-	// old rows. A change that affects neither is not lost.
-	Copied      []int
-	Conversions []*bind.Expr
-	// NewKeys has the sorted keys that the statement gives to rows without checking that they are still unused.
-	NewKeys []string
-	// NeedsAllRows is set by RewritesOf if the table must have no row that the transaction does not write.
-	// Otherwise a row that another has inserted meanwhile counts as inserted afterwards, if it fits the new schema.
-	NeedsAllRows bool
-	// ReplacesSequence is set if the sequence of a column starts again.
-	ReplacesSequence bool
-	// RemovesRows is set for TRUNCATE, DROP TABLE and RENAME TO.
-	RemovesRows bool
-	// MovesRows is set for RENAME TO. DiscardsRows is set for TRUNCATE and DROP TABLE, unless the transaction
-	// has copied rows of the table.
-	MovesRows, DiscardsRows bool
-	// HasRemovedKeys is set if the statement has removed all rows, and a later one may find and store a row
-	// that it has missed. RemovedKeys then has the sorted keys that it has not missed.
-	HasRemovedKeys bool
-	RemovedKeys    []string
-}
-
-// Rewrote records a Rewrite by a statement of t that has started at the clock since. If t has given the table a
-// new name, others cannot have changed the rows under that.
-func Rewrote(c *Catalog, t *Txn, r Rewrite, since uint64) {
-	if !c.hasNewOwner(t, r.Table.Name) {
-		t.accesses = append(t.accesses, access{kind: rowsRewritten, name: r.Table.Name, rewrite: &r, since: since})
-	}
-}
-
-// RewritesOf returns what Rewrote has recorded for a table. It leaves out the rewrites of rows that t has gone on
-// to discard.
-func RewritesOf(c *Catalog, t *Txn, table string) (list []Rewrite) {
-	areDiscarded := false
-	for _, a := range slices.Backward(t.accesses) {
-		if a.kind != rowsRewritten || a.name != table {
-			continue
-		}
-		r := *a.rewrite
-		switch {
-		case r.DiscardsRows:
-			areDiscarded = true
-		case r.MovesRows && c.hasNewOwner(t, table): // the discarded rows were those of another table
-			areDiscarded = false
-		case areDiscarded:
-			continue
-		}
-		// An old row that has got a new key looks like a new row.
-		mayMissOldRow := r.RemovesRows && c.hasChanged(table, UpdatesRows|MovesRows, a.since)
-		mayRepeatValue := r.ReplacesSequence && c.hasChanged(table, drawsValues, a.since)
-		r.NeedsAllRows = mayMissOldRow || mayRepeatValue || c.hasNewOwner(t, table)
-		list = append(list, r)
-	}
-	return list
-}
+// NeedsValidator reports whether there is none yet. A transaction that was prepared before a restart can conflict
+// with a writer although no schema change has run since.
+func NeedsValidator(c *Catalog) bool { return c.validator == nil && !c.Shared }
 
 // checkAccesses fails if t conflicts with a concurrent transaction.
 func (c *Catalog) checkAccesses(t *Txn) error {
@@ -143,7 +80,7 @@ func (c *Catalog) isLeftToStore(t *Txn) bool {
 }
 
 // toleratesReplacement reports whether the only certain conflicts of a are with replacements of its table
-// or sequence, and need no refusal: t has drawn only from the new sequence, or the store will refuse t if
+// or sequence, and need no refusal: t has used only the new table and sequence, or the store will refuse t if
 // the replacement commits.
 func (c *Catalog) toleratesReplacement(t *Txn, a *access) bool {
 	others := *a
@@ -151,7 +88,7 @@ func (c *Catalog) toleratesReplacement(t *Txn, a *access) bool {
 	if c.certainlyConflicts(&others) {
 		return false
 	}
-	if !c.hasChanged(a.name, DropsTable, a.since) && !c.hasChanged(a.name, ReplacesSequence, t.firstDrawAt) {
+	if !c.mayWriteDroppedTable(a) && !c.hasChanged(a.name, ReplacesSequence, t.firstDrawAt) {
 		return true
 	}
 	isUnnoticed := func(pending *Txn) bool { return a.isInvalidatedByTxn(pending) && !c.cannotBothCommit(t, pending) }
@@ -217,7 +154,8 @@ func (c *Catalog) relatedTables(t *Txn) (tables, parents []string) {
 // that relates them. As the others have been checked against each other, t has a part in it, so two others
 // suffice to show it. If both only write rows, one of them suffices.
 func (c *Catalog) possibleOrders(t *Txn, tables []string) [][]*Txn {
-	const effectsOfWriter = writesRows | drawsValues | InsertsRows | UpdatesRows | changesKey | ReferencesRows
+	const effectsOfWriter = writesRows | drawsValues | InsertsRows | UpdatesRows | changesKey | MayChangeKeys |
+		ReferencesRows
 	var schemaChanges, writers []*Txn
 	for _, other := range c.pending {
 		var effects Effects

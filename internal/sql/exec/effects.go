@@ -20,8 +20,24 @@ func (r *Executor) recordWrites() {
 		if t.Name == r.target {
 			since = max(since, r.targetSince)
 		}
+		id, isReplaced := r.replacementOf(t)
+		usesOnlyNewTable := isReplaced && r.sequences.areAllOf(id) &&
+			!catalog.HasEffect(r.Txn, t.Name, catalog.InsertsRows|catalog.UpdatesRows)
 		catalog.WroteRowsOf(r.Catalog, r.Txn, t, since, r.rowEffects)
+		if usesOnlyNewTable {
+			catalog.WroteReplacement(r.Txn, t.Name, id)
+		}
 	}
+}
+
+// replacementOf returns the table that has taken the name of t while the statement waited for a lock, if there is
+// one. A statement that locks its rows, and reads their latest versions, then writes that table.
+func (r *Executor) replacementOf(t *schema.Table) (id catalog.TableID, isReplaced bool) {
+	locksRows := r.Txn.Options.Pessimistic || r.Txn.Options.Locking
+	if !locksRows || r.Env.Postgres || !r.hasStatementSnapshots() {
+		return id, false
+	}
+	return catalog.ReplacementOf(r.Catalog, t.Name, r.since)
 }
 
 // recordParents reports the foreign keys whose parents the statement has found.
@@ -39,9 +55,6 @@ type keyWrites struct{ adds, deletes bool }
 
 // recordEffects reports what the edits have done to existing tables.
 func (d *definer) recordEffects() {
-	if store := d.previewer(); store != nil {
-		catalog.SetValidator(d.Catalog, newValidator(store, d.Env))
-	}
 	byTable := map[*schema.Table]keyWrites{}
 	for i := range d.writes {
 		if w := &d.writes[i]; w.exists != w.existed {
@@ -73,18 +86,14 @@ func (d *definer) recordRewrite(e *edit) {
 	if !e.source().IsTable() {
 		return
 	}
-	rewrite := catalog.Rewrite{Table: e.source(), Rows: e.oldRows}
-	removesRows := e.after == nil || e.truncates
-	rewrite.MovesRows = e.movedFrom != nil
-	rewrite.RemovesRows = removesRows
-	rewrite.DiscardsRows = removesRows && !d.isMoved(e) && !catalog.IsSource(d.Txn, e.name)
-	changesLayout := e.rewrites && e.changesDescriptor()
+	rewrite := catalog.Rewrite{Kind: d.rewriteKind(e), Table: e.source(), Rows: e.oldRows}
 	rewrite.ReplacesSequence = e.replacesSequence() || (e.truncates && len(e.counts) > 0)
-	if removesRows && d.hasStatementSnapshots() && !d.excludesChanges(e.name) {
-		rewrite.HasRemovedKeys = true
-		rewrite.RemovedKeys = d.writtenKeys(rowsOf(e.name))
+	mayNeedAllRows := rewrite.RemovesRows() || rewrite.ReplacesSequence
+	if mayNeedAllRows && d.hasStatementSnapshots() && !d.excludesChanges(e.name) {
+		rewrite.HasFoundKeys = true
+		rewrite.FoundKeys = d.writtenKeys(rowsOf(e.name))
 	}
-	for c := 0; e.oldRows != nil && c < len(e.after.Columns); c++ {
+	for c := 0; e.after != nil && c < len(e.after.Columns); c++ {
 		col := &e.after.Columns[c]
 		if conversion := e.converted[col.Name]; conversion != nil {
 			rewrite.Conversions = append(rewrite.Conversions, conversion)
@@ -94,9 +103,23 @@ func (d *definer) recordRewrite(e *edit) {
 	}
 	rewrite.NewKeys = d.uncheckedNewKeys(e)
 	readsRows := e.oldRows != nil || rewrite.NewKeys != nil
-	if rewrite.ReplacesSequence || removesRows || changesLayout || readsRows {
+	changesLayout := e.rewrites && e.changesDescriptor()
+	convertsRows := e.hasRows && e.converted != nil
+	if mayNeedAllRows || changesLayout || readsRows || convertsRows {
 		catalog.Rewrote(d.Catalog, d.Txn, rewrite, d.since)
 	}
+}
+
+func (d *definer) rewriteKind(e *edit) catalog.RewriteKind {
+	switch {
+	case e.movedFrom != nil:
+		return catalog.Move
+	case e.after != nil && !e.truncates:
+		return catalog.InPlace
+	case d.isMoved(e) || catalog.IsSource(d.Txn, e.name):
+		return catalog.Removal
+	}
+	return catalog.Discard
 }
 
 // uncheckedNewKeys returns the sorted keys to which a rewrite has moved rows, if a concurrent INSERT can take them

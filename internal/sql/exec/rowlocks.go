@@ -2,6 +2,7 @@ package exec
 
 import (
 	"conclave/engine"
+	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -27,8 +28,9 @@ func (r *Executor) isOutdated(t *schema.Table, row types.Row) bool {
 		r.Catalog.Store.Newest(t.RowKey(row)) != t.EncodeValue(row)
 }
 
-// recordKeyChange notes that a client's statement changes the primary key of a row.
+// recordKeyChange notes that the statement changes the primary key of a row.
 func (r *Executor) recordKeyChange(t *schema.Table) {
+	r.rowEffects |= catalog.MayChangeKeys
 	if r.Env.FollowsRowVersions() {
 		r.Catalog.ChangedKey(r.Txn, t.Name)
 	}

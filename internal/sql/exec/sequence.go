@@ -48,6 +48,10 @@ type sequenceState struct {
 	// used is the standalone sequence of the latest nextval. If that has waited for a RENAME, the
 	// statement is bound again, and must still find the sequence.
 	used string
+	// firstTable is the result of replacementOf at the first draw from the sequence of a column, after which
+	// hasDrawn is set.
+	firstTable catalog.TableID
+	hasDrawn   bool
 	// latest is the sequence that a computed name has stood for.
 	latest struct {
 		name   string
@@ -78,6 +82,11 @@ func (s sequenceState) restarted() sequenceState {
 		list[i].isReused = true
 	}
 	return sequenceState{reserved: list, used: s.used}
+}
+
+// areAllOf reports whether the statement has drawn no value before a table took the name of another.
+func (s *sequenceState) areAllOf(replacement catalog.TableID) bool {
+	return !s.hasDrawn || s.firstTable == replacement
 }
 
 // defaultOf returns the default of a column. remaining is the number of rows that will need one.
@@ -179,6 +188,10 @@ func (r *Executor) nextValue(t *schema.Table, c, remaining int) types.Value {
 			schema.FormatName(t.SequenceName(col))))
 	}
 	v := types.OfInt(next)
+	if !r.halted && t.IsTable() && !r.sequences.hasDrawn {
+		r.sequences.hasDrawn = true
+		r.sequences.firstTable, _ = r.replacementOf(t)
+	}
 	if !r.halted && !col.Hidden && t.IsTable() {
 		catalog.UsedSequence(r.Catalog, r.Txn)
 	}

@@ -22,10 +22,13 @@ type validator struct {
 	env builtin.Env
 }
 
-// newValidator copies no callback of env, because other sessions use the result.
-func newValidator(store catalog.Previewer, env *builtin.Env) *validator {
-	own := builtin.Env{Postgres: env.Postgres, IsClient: env.IsClient, Zone: env.Zone}
-	return &validator{store: store, env: own}
+// setValidator gives the catalog a validator, if the store can be examined. That has no callback of the
+// statement's environment, because other sessions use it.
+func (r *Executor) setValidator() {
+	if store := r.previewer(); store != nil {
+		env := builtin.Env{Postgres: r.Env.Postgres, IsClient: r.Env.IsClient, Zone: r.Env.Zone}
+		catalog.SetValidator(r.Catalog, &validator{store: store, env: env})
+	}
 }
 
 // tableImage is a table as it would be after some commits.
@@ -66,11 +69,7 @@ func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalo
 			if err != nil {
 				return false, err
 			}
-			// If the transaction has deleted all rows, it does not matter what they were.
-			isCopied := catalog.IsSource(last, name) || catalog.HasEffect(last, name, catalog.MovesRows)
-			if len(image.pairs) == 0 && !isCopied {
-				rewrite.Rows = nil
-			}
+			rewrite.Rows = remainingRows(last, &rewrite, &before, &image)
 			written := v.writtenRows(name, last)
 			isLost := !before.fits(r, &rewrite, written) || before.hasSurvivor(&rewrite, written, &image)
 			if isLost || !image.admitsMissedRows(r, rewrite.Table, written) {
@@ -99,6 +98,24 @@ func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalo
 		}
 	}
 	return true, nil
+}
+
+// remainingRows returns the rows of a rewrite by t whose changes still matter at its commit. A row does not if t has
+// deleted all rows, or if both t and another transaction have deleted it.
+func remainingRows(t *catalog.Txn, rewrite *catalog.Rewrite, before, after *tableImage) []types.Row {
+	name := rewrite.Table.Name
+	switch {
+	case catalog.IsSource(t, name) || catalog.HasEffect(t, name, catalog.MovesRows):
+		return rewrite.Rows
+	case len(after.pairs) == 0:
+		return nil
+	case catalog.HasEffect(t, name, catalog.MayChangeKeys):
+		return rewrite.Rows
+	}
+	return slices.DeleteFunc(slices.Clone(rewrite.Rows), func(row types.Row) bool {
+		key := rewrite.Table.OwnedKey(&rewrite.Table.Key, row)
+		return !before.has(key) && !after.has(key)
+	})
 }
 
 // CheckChildren implements catalog.Validator.
@@ -206,13 +223,18 @@ func (image *tableImage) fits(r *Executor, rewrite *catalog.Rewrite, written []s
 	return len(expected) == 0
 }
 
-// hasSurvivor reports whether the table has a row that a removal of all rows has missed, and that is still
-// there after the commit. A row that the removal admits counts only if its transaction has written it later.
-func (image *tableImage) hasSurvivor(removal *catalog.Rewrite, written []string, after *tableImage) bool {
-	return removal.HasRemovedKeys && slices.ContainsFunc(image.pairs, func(p engine.Pair) bool {
-		_, remains := slices.BinarySearchFunc(after.pairs, p.Key, compareKey)
-		isAdmitted := !removal.NeedsAllRows && !hasKey(written, p.Key)
-		return remains && !isAdmitted && !hasKey(removal.RemovedKeys, p.Key)
+// has reports whether a key is that of a row, or of one of its columns.
+func (image *tableImage) has(key string) bool {
+	_, exists := slices.BinarySearchFunc(image.pairs, key, compareKey)
+	return exists
+}
+
+// hasSurvivor reports whether the table has a row that a rewrite should have removed or numbered, and that is still
+// there after the commit. A row that a removal admits counts only if its transaction has written it later.
+func (image *tableImage) hasSurvivor(rewrite *catalog.Rewrite, written []string, after *tableImage) bool {
+	return rewrite.HasFoundKeys && slices.ContainsFunc(image.pairs, func(p engine.Pair) bool {
+		isRestored := rewrite.RemovesRows() && hasKey(written, p.Key)
+		return (rewrite.NeedsAllRows || isRestored) && after.has(p.Key) && !hasKey(rewrite.FoundKeys, p.Key)
 	})
 }
 

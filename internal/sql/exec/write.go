@@ -471,6 +471,9 @@ func (r *Executor) finish() {
 	}
 	r.step = nil
 	deferrer{r}.record()
+	if r.ddl != nil || catalog.NeedsValidator(r.Catalog) {
+		r.setValidator()
+	}
 	if r.ddl != nil {
 		r.ddl.record()
 	} else {

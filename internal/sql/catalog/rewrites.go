@@ -1,0 +1,99 @@
+package catalog
+
+import (
+	"slices"
+
+	"conclave/internal/sql/bind"
+	"conclave/internal/sql/schema"
+	"conclave/internal/sql/types"
+)
+
+// RewriteKind says what becomes of the rows of a Rewrite.
+type RewriteKind uint8
+
+// The kinds of a Rewrite.
+const (
+	// InPlace stores the rows anew in their table.
+	InPlace RewriteKind = iota
+	// Move stores them under the new name of their table.
+	Move
+	// Removal deletes rows that the transaction has moved or copied.
+	Removal
+	// Discard deletes rows of which it has no copy.
+	Discard
+)
+
+// Rewrite is what a statement that replaces or removes the rows of a table expects of them.
+type Rewrite struct {
+	Kind RewriteKind
+	// Table is the schema with which the statement has read the rows.
+	Table *schema.Table
+	// Rows has the rows whose changes the statement would lose. It is empty if locks or the store
+	// exclude those.
+	Rows []types.Row
+	// Copied has the columns whose values the new rows keep, and Conversions what they compute from the
+	// old rows. A change that affects neither is not lost.
+	Copied      []int
+	Conversions []*bind.Expr
+	// NewKeys has the sorted keys that the statement gives to rows without checking that they are still unused.
+	NewKeys []string
+	// NeedsAllRows is set by RewritesOf if the table must have no row that the statement has missed.
+	// Otherwise a row that another has inserted meanwhile counts as inserted afterwards, if it fits the new schema.
+	NeedsAllRows bool
+	// ReplacesSequence is set if the sequence of a column starts again.
+	ReplacesSequence bool
+	// HasFoundKeys is set if a later statement may find and store a row that this one should have removed or
+	// numbered, but has missed. FoundKeys then has the sorted keys that it has not missed.
+	HasFoundKeys bool
+	FoundKeys    []string
+}
+
+// RemovesRows reports whether the statement is a TRUNCATE or a DROP TABLE, or the half of RENAME TO that drops.
+func (r *Rewrite) RemovesRows() bool { return r.Kind == Removal || r.Kind == Discard }
+
+// dropsColumn reports whether the new rows have nothing of an old column.
+func (r *Rewrite) dropsColumn(name string) bool {
+	c := r.Table.Column(name)
+	readsColumn := func(e *bind.Expr) bool { return e.Reads(bind.Range{Lo: c, Hi: c + 1}) }
+	return c >= 0 && !slices.Contains(r.Copied, c) && !slices.ContainsFunc(r.Conversions, readsColumn)
+}
+
+// Rewrote records a Rewrite by a statement of t that has started at the clock since. If t has given the table a
+// new name, others cannot have changed the rows under that.
+func Rewrote(c *Catalog, t *Txn, r Rewrite, since uint64) {
+	if !c.hasNewOwner(t, r.Table.Name) {
+		t.accesses = append(t.accesses, access{kind: rowsRewritten, name: r.Table.Name, rewrite: &r, since: since})
+	}
+}
+
+// RewritesOf returns what Rewrote has recorded for a table. It leaves out the rows and the columns that t has gone
+// on to discard.
+func RewritesOf(c *Catalog, t *Txn, table string) (list []Rewrite) {
+	areDiscarded := false
+	mayCopyColumns := IsSource(t, table) || HasEffect(t, table, writesRows|RemovesRows)
+	for _, a := range slices.Backward(t.accesses) {
+		if a.kind != rowsRewritten || a.name != table {
+			continue
+		}
+		r := *a.rewrite
+		switch {
+		case r.Kind == Discard:
+			areDiscarded = true
+		case r.Kind == Move && c.hasNewOwner(t, table): // the discarded rows were those of another table
+			areDiscarded = false
+		case areDiscarded:
+			continue
+		}
+		if len(list) > 0 && !mayCopyColumns {
+			next := &list[len(list)-1]
+			isDropped := func(column int) bool { return next.dropsColumn(r.Table.Columns[column].Name) }
+			r.Copied = slices.DeleteFunc(slices.Clone(r.Copied), isDropped)
+		}
+		// An old row that has got a new key looks like a new row.
+		mayMissOldRow := r.RemovesRows() && c.hasChanged(table, MayChangeKeys|MovesRows, a.since)
+		mayRepeatValue := r.ReplacesSequence && c.hasChanged(table, drawsValues, a.since)
+		r.NeedsAllRows = mayMissOldRow || mayRepeatValue || c.hasNewOwner(t, table)
+		list = append(list, r)
+	}
+	return list
+}
