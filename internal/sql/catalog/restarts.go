@@ -16,9 +16,9 @@ type counterPosition struct {
 }
 
 // Restarted records that t has written count to the counter of a column, in a statement with a snapshot at the
-// catalog clock since.
+// catalog clock since. A return to the first value needs no check: if it is lost, the sequence only skips values.
 func Restarted(t *Txn, table *schema.Table, col *schema.Column, count int64, since uint64) {
-	if t.last(schemaWrite, table.Name) < 0 {
+	if count != 0 && t.last(schemaWrite, table.Name) < 0 {
 		position := &counterPosition{column: col, count: count}
 		t.accesses = append(t.accesses,
 			access{kind: sequenceRestarted, name: table.Name, table: table, position: position, since: since, isLocked: true})

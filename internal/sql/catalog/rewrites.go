@@ -61,14 +61,21 @@ func (r *Rewrite) dropsColumn(name string) bool {
 // Rewrote records a Rewrite by a statement of t that has started at the clock since. If t has given the table a
 // new name, others cannot have changed the rows under that.
 func Rewrote(c *Catalog, t *Txn, r Rewrite, since uint64) {
-	if !c.hasNewOwner(t, r.Table.Name) {
-		t.accesses = append(t.accesses, access{kind: rowsRewritten, name: r.Table.Name, rewrite: &r, since: since})
+	name := r.Table.Name
+	hasNewName := t.last(tableNamed, name) >= 0 && (c.hasNewOwner(t, name) || c.lookCommitted(name) == nil)
+	if !hasNewName {
+		t.accesses = append(t.accesses, access{kind: rowsRewritten, name: name, rewrite: &r, since: since})
 	}
 }
 
-// RewritesOf returns what Rewrote has recorded for a table. It leaves out the rows and the columns that t has gone
-// on to discard.
-func RewritesOf(c *Catalog, t *Txn, table string) (list []Rewrite) {
+// RewritesOf returns what Rewrote has recorded for a table, for a commit of t after some earlier ones. It leaves
+// out the rows and the columns that t has gone on to discard.
+func RewritesOf(c *Catalog, t *Txn, table string, earlier []*Txn) (list []Rewrite) {
+	others := slices.DeleteFunc(slices.Concat(earlier, c.pending), func(other *Txn) bool { return other == t })
+	othersHave := func(effects Effects, since uint64) bool {
+		a := &access{name: table, conflicting: effects, since: since}
+		return c.isInvalidatedByCommitted(a) || slices.ContainsFunc(others, a.isInvalidatedByTxn)
+	}
 	areDiscarded := false
 	mayCopyColumns := IsSource(t, table) || HasEffect(t, table, writesRows|RemovesRows)
 	for _, a := range slices.Backward(t.accesses) {
@@ -90,8 +97,8 @@ func RewritesOf(c *Catalog, t *Txn, table string) (list []Rewrite) {
 			r.Copied = slices.DeleteFunc(slices.Clone(r.Copied), isDropped)
 		}
 		// An old row that has got a new key looks like a new row.
-		mayMissOldRow := r.RemovesRows() && c.hasChanged(table, MayChangeKeys|MovesRows, a.since)
-		mayRepeatValue := r.ReplacesSequence && c.hasChanged(table, drawsValues, a.since)
+		mayMissOldRow := r.RemovesRows() && othersHave(MayChangeKeys|MovesRows, a.since)
+		mayRepeatValue := r.ReplacesSequence && othersHave(drawsValues, a.since)
 		r.NeedsAllRows = mayMissOldRow || mayRepeatValue || c.hasNewOwner(t, table)
 		list = append(list, r)
 	}

@@ -189,6 +189,7 @@ func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
 		return
 	}
 	record(keys.adds, catalog.MovesRows, nil)
+	record(e.changesPrimaryKeys(), catalog.MayChangeKeys, nil)
 	record(len(e.before.Indexes) > 0 && catalog.HasNewRows(d.Catalog, e.name, since), catalog.MissesEntries, nil)
 	record(e.changesDescriptor(), catalog.ConvertsRows, nil)
 	record(e.changedColumns != nil, catalog.ConvertsRows, e.changedColumns)
@@ -309,6 +310,14 @@ func (e *edit) newNotNullColumns() (names []string) {
 		}
 	}
 	return names
+}
+
+// changesPrimaryKeys reports whether the edit has changed the columns of the primary key, or one of their values.
+func (e *edit) changesPrimaryKeys() bool {
+	return !slices.EqualFunc(e.before.Key.Columns, e.after.Key.Columns, func(was, is int) bool {
+		col := &e.after.Columns[is]
+		return e.sourceOf(col) == was && !slices.Contains(e.changedColumns, col.Name)
+	})
 }
 
 // changedKeyColumns returns the columns of the unique indexes, and of the primary key, in which the edit

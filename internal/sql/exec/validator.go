@@ -64,14 +64,14 @@ func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalo
 		if err != nil {
 			return false, err
 		}
-		for _, rewrite := range catalog.RewritesOf(c, last, name) {
+		for _, rewrite := range catalog.RewritesOf(c, last, name, earlier) {
 			before, err := v.preview(c, name, earlier)
 			if err != nil {
 				return false, err
 			}
 			rewrite.Rows = remainingRows(last, &rewrite, &before, &image)
 			written := v.writtenRows(name, last)
-			isLost := !before.fits(r, &rewrite, written) || before.hasSurvivor(&rewrite, written, &image)
+			isLost := !before.fits(r, &rewrite, written) || before.hasSurvivor(last, &rewrite, written, &image)
 			if isLost || !image.admitsMissedRows(r, rewrite.Table, written) {
 				return false, nil
 			}
@@ -100,12 +100,18 @@ func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalo
 	return true, nil
 }
 
+// mayHaveCopied reports whether t may have stored the rows of a table in another, also by RENAME TO.
+func mayHaveCopied(t *catalog.Txn, table string) bool {
+	mayHaveRenamed := catalog.HasEffect(t, table, catalog.RemovesRows) && catalog.HasEffect(t, table, catalog.MovesRows)
+	return mayHaveRenamed || catalog.IsSource(t, table)
+}
+
 // remainingRows returns the rows of a rewrite by t whose changes still matter at its commit. A row does not if t has
 // deleted all rows, or if both t and another transaction have deleted it.
 func remainingRows(t *catalog.Txn, rewrite *catalog.Rewrite, before, after *tableImage) []types.Row {
 	name := rewrite.Table.Name
 	switch {
-	case catalog.IsSource(t, name) || catalog.HasEffect(t, name, catalog.MovesRows):
+	case mayHaveCopied(t, name):
 		return rewrite.Rows
 	case len(after.pairs) == 0:
 		return nil
@@ -231,10 +237,15 @@ func (image *tableImage) has(key string) bool {
 
 // hasSurvivor reports whether the table has a row that a rewrite should have removed or numbered, and that is still
 // there after the commit. A row that a removal admits counts only if its transaction has written it later.
-func (image *tableImage) hasSurvivor(rewrite *catalog.Rewrite, written []string, after *tableImage) bool {
+func (image *tableImage) hasSurvivor(t *catalog.Txn, rewrite *catalog.Rewrite, written []string, after *tableImage) bool {
+	// A number that the new sequence repeats does harm under any key.
+	name := rewrite.Table.Name
+	mayMoveNumber := rewrite.ReplacesSequence && rewrite.NeedsAllRows &&
+		(mayHaveCopied(t, name) || catalog.HasEffect(t, name, catalog.MayChangeKeys))
 	return rewrite.HasFoundKeys && slices.ContainsFunc(image.pairs, func(p engine.Pair) bool {
 		isRestored := rewrite.RemovesRows() && hasKey(written, p.Key)
-		return (rewrite.NeedsAllRows || isRestored) && after.has(p.Key) && !hasKey(rewrite.FoundKeys, p.Key)
+		remains := mayMoveNumber || after.has(p.Key)
+		return (rewrite.NeedsAllRows || isRestored) && remains && !hasKey(rewrite.FoundKeys, p.Key)
 	})
 }
 
