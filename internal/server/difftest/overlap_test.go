@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"conclave/internal/testutil/testsize"
 )
@@ -40,9 +41,24 @@ func inEachPlace(t *testing.T, test func(t *testing.T, empty func() *playground)
 		s := connectSessions(t, startConclave(t), 3)
 		test(t, func() *playground {
 			mustRun(t, s.monitor, emptyConclave)
-			return &playground{t: t, start: func(i int, text string) { s.run(i, text) }, status: s.status}
+			return &playground{t: t, start: s.runUntilNoDeadlock, status: s.status}
 		})
 	})
+}
+
+// runUntilNoDeadlock is run for the sessions a and b, which can deadlock. pg_blocking_pids may show their cycle just
+// before the server breaks it.
+func (s *sessions) runUntilNoDeadlock(i int, text string) {
+	s.run(i, text)
+	if s.status[0] != waits || s.status[1] != waits {
+		return
+	}
+	select {
+	case s.status[0] = <-s.results[0]:
+	case s.status[1] = <-s.results[1]:
+	case <-time.After(time.Minute):
+	}
+	s.settle()
 }
 
 func isError(status string) bool { return strings.HasPrefix(status, "error") }
@@ -122,6 +138,8 @@ var (
 	sequenceChanges = []string{
 		"ALTER SEQUENCE t_id_seq INCREMENT 1",
 		"ALTER SEQUENCE t_id_seq INCREMENT 10",
+		"ALTER SEQUENCE t_id_seq INCREMENT 3; ALTER SEQUENCE t_id_seq INCREMENT 20",
+		"ALTER SEQUENCE t_id_seq INCREMENT 20; ALTER SEQUENCE t_id_seq RENAME TO s",
 		"ALTER SEQUENCE t_id_seq START 5",
 		"ALTER SEQUENCE t_id_seq AS bigint",
 		"ALTER SEQUENCE t_id_seq OWNED BY t.v",
@@ -153,6 +171,7 @@ func TestSequenceRepeatsNoValue(t *testing.T) {
 			jump := withDraws(pick(random, sequenceJumps...))
 			change := func() string { return withDraws(pick(random, sequenceChanges...)) }
 			g.overlap(random, [2]string{pick(random, change(), change(), jump), pick(random, draw(), draw(), change())})
+			g.must(pick(random, "SELECT 1", "ALTER SEQUENCE IF EXISTS t_id_seq INCREMENT 1"))
 			g.must("INSERT INTO drawn (v) SELECT generate_series(1, 40)")
 			if repeated := g.must("SELECT n FROM drawn WHERE n > 0 GROUP BY n HAVING count(*) > 1"); repeated != noRows {
 				g.fail("the sequence has repeated %s", repeated)

@@ -45,6 +45,11 @@ func statusOf(a answer) string {
 func (s *sessions) run(i int, text string) []string {
 	s.status[i] = waits
 	go func() { s.results[i] <- statusOf(query(s.conns[i], text)) }()
+	return s.settle()
+}
+
+// settle returns the status of each session once it has its result, or is blocked.
+func (s *sessions) settle() []string {
 	for {
 		var pids []string // of the sessions without a result
 		for k, c := range s.conns {

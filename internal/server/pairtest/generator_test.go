@@ -206,6 +206,8 @@ type pair struct {
 	// recoverTurn, or at the end.
 	crash                  string
 	crashTurn, recoverTurn int
+	// restartTurn is the turn before which the program restarts from its data folder, or 0.
+	restartTurn int
 }
 
 // transaction is the work of one session.
@@ -245,6 +247,25 @@ func newPair(kind clientKind, seed uint64) *pair {
 		p.crashTurn = g.IntN(len(p.turns))
 		p.recoverTurn = p.crashTurn + g.IntN(len(p.turns))
 	}
+	return p
+}
+
+// newPairWithRestart returns a pair in which one transaction is prepared before a restart of the program, and is
+// decided at some point of the other.
+func newPairWithRestart(kind clientKind, seed uint64) *pair {
+	g := generator{rand.New(rand.NewPCG(seed, 0))}
+	p := newPair(kind, seed)
+	p.crash = ""
+	first := g.IntN(2)
+	prepared, other := &p.txns[first], &p.txns[1-first]
+	prepared.prepares = true
+	if prepared.begin == nil {
+		prepared.begin = []string{"BEGIN"}
+	}
+	p.restartTurn = len(prepared.steps()) - 1
+	numUndecided := 1 + g.IntN(len(other.steps()))
+	p.turns = slices.Concat(slices.Repeat([]int{first}, p.restartTurn), slices.Repeat([]int{1 - first}, numUndecided),
+		[]int{first})
 	return p
 }
 

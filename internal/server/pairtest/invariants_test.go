@@ -185,6 +185,12 @@ func (r *run) checkTables(s *state) error {
 				return fmt.Errorf("%s finds a violation", query)
 			}
 		}
+		// DELETE computes the keys of an index on an expression, and so leaves an outdated key behind.
+		if slices.ContainsFunc(t.Indexes, func(i schema.Index) bool { return i.HasExpression() }) {
+			if _, err := r.execute("DELETE FROM " + t.Name); err != nil {
+				return err
+			}
+		}
 	}
 	_, err := readState(r.cluster.values())
 	return err

@@ -16,16 +16,21 @@ var (
 	firstSeed = flag.Uint64("first", 0, "the seed of the first pair")
 )
 
-func TestPairs(t *testing.T) {
+func TestPairs(t *testing.T) { testPairs(t, *numPairs, newPair) }
+
+// A data folder makes these pairs slower, so there are fewer.
+func TestPairsAcrossRestart(t *testing.T) { testPairs(t, *numPairs/4, newPairWithRestart) }
+
+func testPairs(t *testing.T, count uint64, generate func(clientKind, uint64) *pair) {
 	const maxFailures = 10
 	for _, kind := range []clientKind{defaultScript, postgresScript, server} {
 		t.Run(string(kind), func(t *testing.T) {
 			t.Parallel()
 			var numFailures, numBothCommitted uint64
-			for seed := *firstSeed; seed < *firstSeed+*numPairs && numFailures < maxFailures; seed++ {
+			for seed := *firstSeed; seed < *firstSeed+count && numFailures < maxFailures; seed++ {
 				synctest.Test(t, func(inner *testing.T) {
-					r := newRun(inner, newPair(kind, seed))
-					defer r.cluster.close()
+					r := newRun(inner, generate(kind, seed))
+					defer func() { r.cluster.close() }()
 					if err := r.test(); err != nil {
 						numFailures++
 						t.Errorf("seed %d: %v\n%s", seed, err, strings.Join(r.script, "\n"))
@@ -35,8 +40,8 @@ func TestPairs(t *testing.T) {
 				})
 			}
 			// Refusing everything would satisfy all invariants.
-			if numFailures == 0 && numBothCommitted < *numPairs/8 {
-				t.Errorf("both transactions have committed in only %d of %d pairs", numBothCommitted, *numPairs)
+			if numFailures == 0 && numBothCommitted < count/8 {
+				t.Errorf("both transactions have committed in only %d of %d pairs", numBothCommitted, count)
 			}
 		})
 	}
@@ -48,6 +53,8 @@ type run struct {
 	pair    *pair
 	cluster cluster
 	actors  [2]actor
+	// dir is the data folder of a pair with a restart, or "".
+	dir string
 	// script has the statements so far, with their errors as comments.
 	script []string
 }
@@ -71,16 +78,25 @@ type commit struct {
 
 // newRun returns a run whose cluster has the tables of the pair.
 func newRun(t *testing.T, p *pair) *run {
-	r := &run{t: t, pair: p, cluster: newCluster(t, p.kind, "")}
-	for _, setting := range p.settings {
-		r.control(setting)
+	r := &run{t: t, pair: p}
+	if p.restartTurn > 0 {
+		r.dir = t.TempDir()
 	}
+	r.open()
 	for _, statement := range p.setup {
 		if _, err := r.execute(statement); err != nil {
 			t.Fatal(err)
 		}
 	}
 	return r
+}
+
+// open starts the cluster, with the contents of the data folder if there is one.
+func (r *run) open() {
+	r.cluster = newCluster(r.t, r.pair.kind, r.dir)
+	for _, setting := range r.pair.settings {
+		r.control(setting)
+	}
 }
 
 func (r *run) control(statement string) {
@@ -133,6 +149,11 @@ func (r *run) interleave() error {
 		r.actors[i] = actor{transaction: &p.txns[i], remaining: p.txns[i].steps()}
 	}
 	for turn, who := range p.turns {
+		if r.dir != "" && turn == p.restartTurn {
+			r.script = append(r.script, "# The program restarts.")
+			r.cluster.close()
+			r.open()
+		}
 		if p.crash != "" && turn == p.crashTurn {
 			r.control(p.crash)
 		}
@@ -232,7 +253,7 @@ func (r *run) checkSerialOrder(got *state) error {
 
 // replay runs statements on a new cluster, and describes the tables or the first error.
 func (r *run) replay(statements []string) string {
-	serial := newRun(r.t, r.pair)
+	serial := newRun(r.t, &pair{kind: r.pair.kind, settings: r.pair.settings, setup: r.pair.setup})
 	defer serial.cluster.close()
 	for _, statement := range statements {
 		if strings.HasPrefix(statement, "LOCK") {
