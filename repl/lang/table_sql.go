@@ -78,6 +78,8 @@ var sqlRows = []Row{
 		Stmt: Alter{}, Does: Transactional | Alters | Steps | Portable,
 		Text: "Adds, drops or renames a column or a constraint, renames the table, or changes a " +
 			"column's type, default or NOT NULL. " +
+			"In ALTER n TYPE INT USING n::INT, the expression computes the new values. " +
+			"HELP migration says what happens beside other transactions. " +
 			"SPLIT AT puts the rows from that primary key on onto the next node.",
 		Example: exampleTable +
 			"ALTER TABLE t ADD city TEXT; TABLES t => column=city"},

@@ -248,7 +248,12 @@ func (d *definer) changeType(e *edit, col *schema.Column, a *parse.Action) (err 
 	if d.Env.ChecksStrictly() {
 		d.fail(bind.CheckDefault(e.before, col, decl.In(true)))
 	}
+	hadLength := col.Decl.Len != 0 && (col.Decl.Kind.IsString() || col.Decl.Elem.IsString())
 	col.Decl = decl.In(d.Env.Postgres)
+	if hadLength && decl.Type.Len != col.Decl.Len {
+		d.remarks = append(d.remarks, schema.FormatName(col.Name)+" has lost its length limit, because this dialect "+
+			"has none. To set one, repeat the statement after SET dialect postgres.")
+	}
 	col.Type = col.Decl.Kind.Class()
 	if isIdentity(col) { // its sequence follows the column, even after AS
 		editSequence(col, func(s *schema.Sequence) { parse.SetSequenceKind(s, 0) })
@@ -260,7 +265,12 @@ func (d *definer) changeType(e *edit, col *schema.Column, a *parse.Action) (err 
 		return sqlerr.New(sqlerr.InvalidParameter, "an identity column must have an integer type")
 	}
 	e.rewrites = true
-	return d.convertColumn(e, col, value)
+	err = d.convertColumn(e, col, value)
+	if err != nil && err.State == sqlerr.DatatypeMismatch && a.Field.Default == nil {
+		err.Advise("After the type, add USING and an expression that converts %s, such as a cast.",
+			schema.FormatName(col.Name))
+	}
+	return err
 }
 
 // convertColumn gives a column of each existing row the value of an expression over the old row.

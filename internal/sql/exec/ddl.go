@@ -35,6 +35,8 @@ type definer struct {
 	sequenceUsers []*schema.Table
 	// freeNames has the new names that the statement has found free.
 	freeNames []catalog.NewName
+	// remarks has sentences that follow the summary.
+	remarks []string
 }
 
 // edit is the change of one table. before is nil for CREATE TABLE, and after for DROP TABLE.
@@ -195,7 +197,9 @@ func (d *definer) define() {
 	if d.halted {
 		return
 	}
-	d.Told, d.Notices, d.step = d.summary, d.notices, migrate
+	d.Told = append(d.summary, d.remarks...)
+	d.Notices = d.notices
+	d.step = migrate
 	for _, why := range d.Notices {
 		d.Told = append(d.Told, "nothing to do: "+why)
 	}

@@ -6,8 +6,10 @@ import (
 	"strconv"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
+	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
 	"conclave/internal/text/phrase"
 )
@@ -258,6 +260,9 @@ func (m *migrator) convert(e *edit) types.Row {
 		switch {
 		case e.converted[col.Name] != nil:
 			row[c] = m.ddl.evalOn(e.converted[col.Name], old)
+			if err, isSQL := m.ddl.err.(*sqlerr.Error); isSQL && err.Code == errcode.Type {
+				addFailedRow(err, e.source(), old)
+			}
 		case e.relabeled != nil && col.UsesEnum(e.relabeled.enum):
 			row[c] = e.relabeled.apply(old[e.sourceOf(col)])
 		case e.sourceOf(col) >= 0:

@@ -36,12 +36,20 @@ func (r *Executor) notNullViolation(t *schema.Table, col *schema.Column, row typ
 	err.Column = col.Name
 	if r.ddl != nil {
 		err.Advise("Give it a value in every existing row, with UPDATE or a new column's DEFAULT.")
+		addFailedRow(err, t, row)
 		return sqlerr.WithWireMessage(err, `column "%s" of relation "%s" contains null values`,
 			col.Name, err.Table)
 	}
 	sqlerr.WireOf(err).Detail = r.rowDetail(t, row)
 	return sqlerr.WithWireMessage(err,
 		`null value in column "%s" of relation "%s" violates not-null constraint`, col.Name, err.Table)
+}
+
+// addFailedRow adds to the advice of a schema change's error at which row it has failed, if that has a primary key.
+func addFailedRow(err *sqlerr.Error, t *schema.Table, row types.Row) {
+	if key := t.DescribeValues(t.Key.Columns, row); key != "" {
+		err.Fix = strings.TrimSpace("The first such row has " + key + ". " + err.Fix)
+	}
 }
 
 func (r *Executor) checkViolation(t *schema.Table, check schema.Check, row types.Row) *sqlerr.Error {
