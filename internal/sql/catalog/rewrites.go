@@ -35,6 +35,8 @@ type Rewrite struct {
 	// old rows. A change that affects neither is not lost.
 	Copied      []int
 	Conversions []*bind.Expr
+	// OwnKeys has the sorted keys that the transaction had written before. Rows has its values for those.
+	OwnKeys []string
 	// NewKeys has the sorted keys that the statement gives to rows without checking that they are still unused.
 	NewKeys []string
 	// NeedsAllRows is set by RewritesOf if the table must have no row that the statement has missed.
@@ -42,8 +44,10 @@ type Rewrite struct {
 	NeedsAllRows bool
 	// ReplacesSequence is set if the sequence of a column starts again.
 	ReplacesSequence bool
-	// HasFoundKeys is set if a later statement may find and store a row that this one should have removed or
-	// numbered, but has missed. FoundKeys then has the sorted keys that it has not missed.
+	// FillsColumn is set if the statement gives each row the default of a new column.
+	FillsColumn bool
+	// HasFoundKeys is set if a later statement may find and store a row that this one has missed. FoundKeys then
+	// has the sorted keys that it has not missed.
 	HasFoundKeys bool
 	FoundKeys    []string
 }

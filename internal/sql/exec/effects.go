@@ -86,12 +86,15 @@ func (d *definer) recordRewrite(e *edit) {
 	if !e.source().IsTable() {
 		return
 	}
-	rewrite := catalog.Rewrite{Kind: d.rewriteKind(e), Table: e.source(), Rows: e.oldRows}
+	rewrite := catalog.Rewrite{Kind: d.rewriteKind(e), Table: e.source(), Rows: e.oldRows, FillsColumn: e.fillsColumn()}
 	rewrite.ReplacesSequence = e.replacesSequence() || (e.truncates && len(e.counts) > 0)
-	mayNeedAllRows := rewrite.RemovesRows() || rewrite.ReplacesSequence
-	if mayNeedAllRows && d.hasStatementSnapshots() && !d.excludesChanges(e.name) {
+	storesRows := e.rewrites && (e.hasRows || e.changesDescriptor())
+	if !storesRows && !rewrite.RemovesRows() && !rewrite.ReplacesSequence {
+		return
+	}
+	if name := e.source().Name; d.hasStatementSnapshots() && !d.excludesChanges(name) {
 		rewrite.HasFoundKeys = true
-		rewrite.FoundKeys = d.writtenKeys(rowsOf(e.name))
+		rewrite.FoundKeys = d.writtenKeys(rowsOf(name))
 	}
 	for c := 0; e.after != nil && c < len(e.after.Columns); c++ {
 		col := &e.after.Columns[c]
@@ -101,14 +104,20 @@ func (d *definer) recordRewrite(e *edit) {
 			rewrite.Copied = append(rewrite.Copied, was)
 		}
 	}
+	rewrite.OwnKeys = e.ownKeys
 	rewrite.NewKeys = d.uncheckedNewKeys(e)
-	readsRows := e.oldRows != nil || rewrite.NewKeys != nil
-	changesLayout := e.rewrites && e.changesDescriptor()
-	convertsRows := e.hasRows && e.converted != nil
-	if mayNeedAllRows || changesLayout || readsRows || convertsRows {
-		catalog.Rewrote(d.Catalog, d.Txn, rewrite, d.since)
-	}
+	catalog.Rewrote(d.Catalog, d.Txn, rewrite, d.since)
 }
+
+// fillsColumn reports whether the edit adds a column with a new name, and a default or a sequence.
+func (e *edit) fillsColumn() bool {
+	return e.before != nil && slices.ContainsFunc(e.added, func(name string) bool {
+		c := e.after.Column(name)
+		return c >= 0 && e.before.Column(name) < 0 && hasDefault(&e.after.Columns[c])
+	})
+}
+
+func hasDefault(col *schema.Column) bool { return col.DefaultExpr != nil || col.Sequence != nil }
 
 func (d *definer) rewriteKind(e *edit) catalog.RewriteKind {
 	switch {
@@ -209,12 +218,8 @@ func (d *definer) noteRow(e *edit, old, row types.Row) {
 		e.ownKeys = d.writtenKeys(rowsOf(source.Name))
 	}
 	// Under two-phase locking, the rows that it has read stay as they are.
-	if isUnchecked && !d.Txn.Options.Locking {
-		// A row that the transaction has written is checked as part of that write.
-		isShared := func(key string) bool { return !hasKey(e.ownKeys, key) }
-		if e.ownKeys == nil || slices.ContainsFunc(source.KeysOf(source.RowKey(old)), isShared) {
-			e.oldRows = append(e.oldRows, slices.Clone(old))
-		}
+	if isUnchecked && !d.Txn.Options.Locking && !e.isOwnRow(old) {
+		e.oldRows = append(e.oldRows, slices.Clone(old))
 	}
 	e.hasRows = true
 	for c := 0; e.rewrites && c < len(row); c++ {
@@ -236,6 +241,24 @@ func (d *definer) noteRow(e *edit, old, row types.Row) {
 			e.respelledColumns = append(e.respelledColumns, col.Name)
 		}
 	}
+}
+
+// isOwnRow reports whether earlier statements of the transaction have written all keys of an old row that the edit
+// can overwrite. The row is then checked as part of those writes.
+func (e *edit) isOwnRow(old types.Row) bool {
+	t := e.source()
+	if e.ownKeys == nil || !t.ByColumn {
+		return e.ownKeys != nil && hasKey(e.ownKeys, t.RowKey(old))
+	}
+	prefix := t.RowKey(old)
+	for c := range t.Columns {
+		name := t.Columns[c].Name
+		staysNull := old[c].IsNull() && e.converted[name] == nil && !slices.Contains(e.added, name)
+		if !staysNull && !hasKey(e.ownKeys, prefix+name) {
+			return false
+		}
+	}
+	return true
 }
 
 // hasSameText reports whether two values of different types are stored alike. A char(n) loses its padding.

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/sql/bind"
 	"conclave/internal/sql/builtin"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/parse"
@@ -69,10 +68,8 @@ func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalo
 			if err != nil {
 				return false, err
 			}
-			rewrite.Rows = remainingRows(last, &rewrite, &before, &image)
-			written := v.writtenRows(name, last)
-			isLost := !before.fits(r, &rewrite, written) || before.hasSurvivor(last, &rewrite, written, &image)
-			if isLost || !image.admitsMissedRows(r, rewrite.Table, written) {
+			check := rewriteCheck{Rewrite: rewrite, exec: r, before: &before, after: &image, written: v.writtenRows(name, last)}
+			if !check.isSound() {
 				return false, nil
 			}
 		}
@@ -98,30 +95,6 @@ func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalo
 		}
 	}
 	return true, nil
-}
-
-// mayHaveCopied reports whether t may have stored the rows of a table in another, also by RENAME TO.
-func mayHaveCopied(t *catalog.Txn, table string) bool {
-	mayHaveRenamed := catalog.HasEffect(t, table, catalog.RemovesRows) && catalog.HasEffect(t, table, catalog.MovesRows)
-	return mayHaveRenamed || catalog.IsSource(t, table)
-}
-
-// remainingRows returns the rows of a rewrite by t whose changes still matter at its commit. A row does not if t has
-// deleted all rows, or if both t and another transaction have deleted it.
-func remainingRows(t *catalog.Txn, rewrite *catalog.Rewrite, before, after *tableImage) []types.Row {
-	name := rewrite.Table.Name
-	switch {
-	case mayHaveCopied(t, name):
-		return rewrite.Rows
-	case len(after.pairs) == 0:
-		return nil
-	case catalog.HasEffect(t, name, catalog.MayChangeKeys):
-		return rewrite.Rows
-	}
-	return slices.DeleteFunc(slices.Clone(rewrite.Rows), func(row types.Row) bool {
-		key := rewrite.Table.OwnedKey(&rewrite.Table.Key, row)
-		return !before.has(key) && !after.has(key)
-	})
 }
 
 // CheckChildren implements catalog.Validator.
@@ -203,87 +176,17 @@ func (image *tableImage) decode(t *schema.Table) (rows []types.Row, areValid boo
 	return rows, true
 }
 
-// fits reports whether the table has the rows that a rewrite expects. written has the sorted keys that the
-// transaction of the rewrite writes.
-func (image *tableImage) fits(r *Executor, rewrite *catalog.Rewrite, written []string) bool {
-	isMissed := func(p engine.Pair) bool { return !hasKey(written, p.Key) }
-	if image.table == nil || (rewrite.NeedsAllRows && slices.ContainsFunc(image.pairs, isMissed)) {
-		return false
+// value returns the value of the key of a row, or of one of its columns.
+func (image *tableImage) value(key string) (value string, exists bool) {
+	if i, exists := slices.BinarySearchFunc(image.pairs, key, compareKey); exists {
+		return image.pairs[i].Value, true
 	}
-	if slices.ContainsFunc(image.pairs, func(p engine.Pair) bool { return hasKey(rewrite.NewKeys, p.Key) }) {
-		return false
-	}
-	// The other keys keep their changes. With LAYOUT COLUMNS they include those of a new column.
-	overwritten := tableImage{table: image.table, pairs: slices.DeleteFunc(slices.Clone(image.pairs), isMissed)}
-	// Both lists are in the order of their keys, and the table may have gained rows.
-	expected := rewrite.Rows
-	rows, _ := overwritten.decode(rewrite.Table)
-	if len(expected) > 0 && !overwritten.hasSameValues(rewrite.Table, rows) {
-		return false
-	}
-	for _, row := range rows {
-		if len(expected) > 0 && r.convertsAlike(rewrite, row, expected[0]) {
-			expected = expected[1:]
-		}
-	}
-	return len(expected) == 0
+	return "", false
 }
 
-// has reports whether a key is that of a row, or of one of its columns.
 func (image *tableImage) has(key string) bool {
-	_, exists := slices.BinarySearchFunc(image.pairs, key, compareKey)
+	_, exists := image.value(key)
 	return exists
-}
-
-// hasSurvivor reports whether the table has a row that a rewrite should have removed or numbered, and that is still
-// there after the commit. A row that a removal admits counts only if its transaction has written it later.
-func (image *tableImage) hasSurvivor(t *catalog.Txn, rewrite *catalog.Rewrite, written []string, after *tableImage) bool {
-	// A number that the new sequence repeats does harm under any key.
-	name := rewrite.Table.Name
-	mayMoveNumber := rewrite.ReplacesSequence && rewrite.NeedsAllRows &&
-		(mayHaveCopied(t, name) || catalog.HasEffect(t, name, catalog.MayChangeKeys))
-	return rewrite.HasFoundKeys && slices.ContainsFunc(image.pairs, func(p engine.Pair) bool {
-		isRestored := rewrite.RemovesRows() && hasKey(written, p.Key)
-		remains := mayMoveNumber || after.has(p.Key)
-		return (rewrite.NeedsAllRows || isRestored) && remains && !hasKey(rewrite.FoundKeys, p.Key)
-	})
-}
-
-// admitsMissedRows reports whether each row that the transaction does not write is stored as an INSERT would store
-// it now, although it was written with the schema old.
-func (image *tableImage) admitsMissedRows(r *Executor, old *schema.Table, written []string) bool {
-	t := image.table
-	if t == nil || t.Descriptor() == old.Descriptor() {
-		return true
-	}
-	for pairs := image.pairs; len(pairs) > 0; {
-		row := make(types.Row, len(t.Columns))
-		n, isValid := t.DecodeRow(pairs, row)
-		if !isValid {
-			return false
-		}
-		isMissed := slices.ContainsFunc(pairs[:n], func(p engine.Pair) bool { return !hasKey(written, p.Key) })
-		if isMissed && !r.isStoredAsNew(old, t, pairs[:n], row) {
-			return false
-		}
-		pairs = pairs[n:]
-	}
-	return true
-}
-
-// isStoredAsNew reports whether some pairs, which are a row of t, have their text in the form of t's types, and
-// lack no default of a column that old does not have.
-func (r *Executor) isStoredAsNew(old, t *schema.Table, pairs []engine.Pair, row types.Row) bool {
-	for c := range t.Columns {
-		col := &t.Columns[c]
-		lacksDefault := row[c].IsNull() && old.Column(col.Name) < 0 && (col.DefaultExpr != nil || col.Sequence != nil)
-		value, err := types.Cast(row[c], col.Decl, false, r.Env.Zone)
-		if lacksDefault || err != nil || value != row[c] {
-			return false
-		}
-	}
-	// With LAYOUT COLUMNS, decode has compared the key, and no statement compares the text of a value.
-	return t.ByColumn || t.EncodeValue(row) == pairs[0].Value
 }
 
 // hasSameValues reports whether the rows, as decoded with an older schema, have lost nothing. An INT column
@@ -299,21 +202,6 @@ func (image *tableImage) hasSameValues(old *schema.Table, rows []types.Row) bool
 		}
 	}
 	return true
-}
-
-// convertsAlike reports whether two rows have the same key, and a rewrite would make the same row of both.
-// USING NULL, for example, loses no change of its column.
-func (r *Executor) convertsAlike(rewrite *catalog.Rewrite, a, b types.Row) bool {
-	if slices.Equal(a, b) {
-		return true
-	}
-	differs := func(c int) bool { return a[c] != b[c] }
-	if slices.ContainsFunc(rewrite.Table.Key.Columns, differs) || slices.ContainsFunc(rewrite.Copied, differs) {
-		return false
-	}
-	return !slices.ContainsFunc(rewrite.Conversions, func(e *bind.Expr) bool {
-		return e.IsVolatile() || r.evalOn(e, a) != r.evalOn(e, b) || r.halted
-	})
 }
 
 // matches reports whether the rows of the table satisfy its constraints, other than foreign keys, and its

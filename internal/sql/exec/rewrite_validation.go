@@ -1,0 +1,179 @@
+package exec
+
+import (
+	"slices"
+
+	"conclave/engine"
+	"conclave/internal/sql/bind"
+	"conclave/internal/sql/catalog"
+	"conclave/internal/sql/schema"
+	"conclave/internal/sql/types"
+)
+
+// rewriteCheck validates one rewrite of a table at COMMIT. The rewrite must undo no change that others have made to
+// the rows that it has read, and the rows that it has missed must be fit to stay.
+type rewriteCheck struct {
+	catalog.Rewrite
+	// exec evaluates expressions, and has the transaction of the rewrite.
+	exec *Executor
+	// before and after are the table without and with the commit of that transaction.
+	before, after *tableImage
+	// written has the sorted keys of rows that any statement of the transaction writes or deletes.
+	written []string
+}
+
+func (check *rewriteCheck) isSound() bool {
+	if check.before.table == nil {
+		// Another transaction has discarded the rows too, unless it has moved them.
+		return check.Kind == catalog.Discard && !check.NeedsAllRows
+	}
+	return !slices.ContainsFunc(check.before.pairs, check.conflictsWithKey) && check.losesNoChange() && check.admitsMissedRows()
+}
+
+func (check *rewriteCheck) hasEffect(effects catalog.Effects) bool {
+	return catalog.HasEffect(check.exec.Txn, check.Table.Name, effects)
+}
+
+// mayHaveCopied reports whether the transaction may have stored the rows in another table, also by RENAME TO.
+func (check *rewriteCheck) mayHaveCopied() bool {
+	mayHaveRenamed := check.hasEffect(catalog.RemovesRows) && check.hasEffect(catalog.MovesRows)
+	return mayHaveRenamed || catalog.IsSource(check.exec.Txn, check.Table.Name)
+}
+
+// mayHaveMoved reports whether a row that the transaction has deleted may live on under another key.
+func (check *rewriteCheck) mayHaveMoved() bool {
+	return check.mayHaveCopied() || check.hasEffect(catalog.MayChangeKeys)
+}
+
+// isMissed reports whether the rewrite has not seen a committed key. A later statement may have.
+func (check *rewriteCheck) isMissed(p engine.Pair) bool {
+	if check.HasFoundKeys {
+		return !hasKey(check.FoundKeys, p.Key)
+	}
+	return !hasKey(check.written, p.Key)
+}
+
+// conflictsWithKey reports whether the rewrite gives a committed key to another row, or has missed a key that must not
+// survive it.
+func (check *rewriteCheck) conflictsWithKey(p engine.Pair) bool {
+	if hasKey(check.NewKeys, p.Key) {
+		return true
+	}
+	if !check.isMissed(p) {
+		return false
+	}
+	value, remains := check.after.value(p.Key)
+	if !remains {
+		// Under its new key, the row would lack a default, or have a number that the sequence repeats.
+		needsValue := check.FillsColumn || (check.ReplacesSequence && check.NeedsAllRows)
+		return needsValue && check.mayHaveMoved()
+	}
+	// A row that survives TRUNCATE counts as inserted after the transaction, which thus cannot have changed it.
+	return check.NeedsAllRows || (check.RemovesRows() && value != p.Value)
+}
+
+// expectedRows returns the rows whose changes still matter at the commit. A row does not if the transaction has
+// deleted all rows, or if both it and another transaction have deleted that one.
+func (check *rewriteCheck) expectedRows() []types.Row {
+	if len(check.after.pairs) == 0 && !check.mayHaveCopied() {
+		return nil
+	}
+	if check.mayHaveMoved() {
+		return check.Rows
+	}
+	return slices.DeleteFunc(slices.Clone(check.Rows), func(row types.Row) bool {
+		key := check.Table.OwnedKey(&check.Table.Key, row)
+		return !check.before.has(key) && !check.after.has(key)
+	})
+}
+
+// losesNoChange reports whether the rewrite would make the same of the committed rows as of those that it has read.
+func (check *rewriteCheck) losesNoChange() bool {
+	// The other keys keep their changes. With LAYOUT COLUMNS they include those of a new column.
+	overwritten := tableImage{table: check.before.table}
+	overwritten.pairs = slices.DeleteFunc(slices.Clone(check.before.pairs), check.isMissed)
+	// Both lists are in the order of their keys, and the table may have gained rows.
+	expected := check.expectedRows()
+	rows, _ := overwritten.decode(check.Table)
+	if len(expected) > 0 && !overwritten.hasSameValues(check.Table, rows) {
+		return false
+	}
+	for _, row := range rows {
+		if len(expected) > 0 && check.convertsAlike(check.withOwnColumns(row, expected[0]), expected[0]) {
+			expected = expected[1:]
+		}
+	}
+	return len(expected) == 0
+}
+
+// admitsMissedRows reports whether each row that was written with the old schema ends up as an INSERT would store it
+// with the new one. A later statement that writes the row gives it the new form, but not a default that it lacks.
+func (check *rewriteCheck) admitsMissedRows() bool {
+	t := check.after.table
+	if t == nil || t.Descriptor() == check.Table.Descriptor() {
+		return true
+	}
+	isOld := func(p engine.Pair) bool {
+		mayLackDefault := check.FillsColumn && check.before.has(p.Key) && check.isMissed(p)
+		return mayLackDefault || !hasKey(check.written, p.Key)
+	}
+	for pairs := check.after.pairs; len(pairs) > 0; {
+		row := make(types.Row, len(t.Columns))
+		n, isValid := t.DecodeRow(pairs, row)
+		if !isValid {
+			return false
+		}
+		if slices.ContainsFunc(pairs[:n], isOld) && !check.exec.isStoredAsNew(check.Table, t, pairs[:n], row) {
+			return false
+		}
+		pairs = pairs[n:]
+	}
+	return true
+}
+
+// isStoredAsNew reports whether some pairs, which are a row of t, have their text in the form of t's types, and
+// lack no default of a column that old does not have.
+func (r *Executor) isStoredAsNew(old, t *schema.Table, pairs []engine.Pair, row types.Row) bool {
+	for c := range t.Columns {
+		col := &t.Columns[c]
+		lacksDefault := row[c].IsNull() && old.Column(col.Name) < 0 && hasDefault(col)
+		value, err := types.Cast(row[c], col.Decl, false, r.Env.Zone)
+		if lacksDefault || err != nil || value != row[c] {
+			return false
+		}
+	}
+	// With LAYOUT COLUMNS, decode has compared the key, and no statement compares the text of a value.
+	return t.ByColumn || t.EncodeValue(row) == pairs[0].Value
+}
+
+// withOwnColumns returns a committed row as the rewrite would read it. With LAYOUT COLUMNS, the columns that the
+// transaction had written have their values from the row that it has read.
+func (check *rewriteCheck) withOwnColumns(committed, read types.Row) types.Row {
+	t := check.Table
+	if !t.ByColumn {
+		return committed
+	}
+	row := slices.Clone(committed)
+	prefix := t.RowKey(committed)
+	for c := range t.Columns {
+		if hasKey(check.OwnKeys, prefix+t.Columns[c].Name) && !slices.Contains(t.Key.Columns, c) {
+			row[c] = read[c]
+		}
+	}
+	return row
+}
+
+// convertsAlike reports whether two rows have the same key, and the rewrite would make the same row of both.
+// USING NULL, for example, loses no change of its column.
+func (check *rewriteCheck) convertsAlike(a, b types.Row) bool {
+	if slices.Equal(a, b) {
+		return true
+	}
+	differs := func(c int) bool { return a[c] != b[c] }
+	if slices.ContainsFunc(check.Table.Key.Columns, differs) || slices.ContainsFunc(check.Copied, differs) {
+		return false
+	}
+	return !slices.ContainsFunc(check.Conversions, func(e *bind.Expr) bool {
+		return e.IsVolatile() || check.exec.evalOn(e, a) != check.exec.evalOn(e, b) || check.exec.halted
+	})
+}
