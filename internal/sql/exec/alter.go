@@ -280,6 +280,11 @@ func (d *definer) convertColumn(e *edit, col *schema.Column, value *parse.Expr) 
 	return err
 }
 
+// convertsColumn reports whether the statement changes the type of a column.
+func (d *definer) convertsColumn() bool {
+	return slices.ContainsFunc(d.edits, func(e *edit) bool { return e.converted != nil })
+}
+
 // linkParents validates the new foreign keys of the edited table, or all of them if a column has
 // changed its type. It adds the table to the Children of each parent, and removes it from those of
 // the tables that it no longer references.
@@ -405,7 +410,8 @@ func (d *definer) checkChildren(e *edit) {
 			case err == nil && !isDropped:
 				d.recheckChild(e, name, &fk)
 			case !isDropped && (err.State == sqlerr.DatatypeMismatch || err.State == sqlerr.FeatureNotSupported):
-				d.fail(err)
+				d.fail(err.Advise("Drop the foreign key %s of %s first, and add it again once both columns have one type.",
+					schema.FormatName(fk.Name), d.names().format(name)))
 			case !d.cascades():
 				d.fail(sqlerr.New(sqlerr.DependentObjects, "the foreign key %s of %s depends on %s",
 					schema.FormatName(fk.Name),

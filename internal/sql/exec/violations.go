@@ -59,7 +59,10 @@ func (r *Executor) checkViolation(t *schema.Table, check schema.Check, row types
 		Advise("Nothing was changed.")
 	setViolated(err, t, check.Name)
 	if r.ddl != nil {
-		if r.Env.Postgres { // PostgreSQL's message names no row
+		// PostgreSQL's message names no row.
+		if r.ddl.convertsColumn() {
+			err.Advise("After the conversion, a row would have %s.", t.DescribeValues(shown, row))
+		} else if r.Env.Postgres {
 			err.Advise("Correct the row with %s first.", t.DescribeValues(shown, row))
 		}
 		return sqlerr.WithWireMessage(err,
@@ -122,7 +125,11 @@ func (task *referenceTask) failWithoutParent(r *Executor, row types.Row, n int) 
 	err.Detail = key + ` is not present in table "` + task.parent.LocalName() + `".`
 	sqlerr.WithWireMessage(err, `insert or update on table "%s" violates foreign key constraint "%s"`,
 		err.Table, err.Constraint)
-	r.fail(r.File.Locate(err.Advise("Insert that row first."), n, task.fk.Columns[0]))
+	err.Advise("Insert that row first.")
+	if r.ddl != nil && r.ddl.convertsColumn() {
+		err.Advise("The foreign key must hold for the converted values. To convert both sides, drop it first.")
+	}
+	r.fail(r.File.Locate(err, n, task.fk.Columns[0]))
 }
 
 // failStillReferenced fails for a parent that is missing, although it has a child.
