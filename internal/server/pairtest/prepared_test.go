@@ -82,6 +82,15 @@ func TestTableLockOfReadOnlyTransactionOutlivesPrepare(t *testing.T) {
 	}
 }
 
+// restartWithPrepared returns a cluster that has restarted with some statements in the prepared transaction x.
+func restartWithPrepared(t *testing.T, setup, statements string) cluster {
+	dir := t.TempDir()
+	c := newCluster(t, defaultScript, dir)
+	mustRun(t, c, "a", setup+"BEGIN; "+statements+"; PREPARE TRANSACTION 'x'")
+	c.close()
+	return newCluster(t, defaultScript, dir)
+}
+
 // Conclave's dialect takes no table locks, so the catalog must infer what a recovered transaction has done.
 func TestConflictsOfPreparedTransactionSurviveRestart(t *testing.T) {
 	const setup = "CREATE TABLE p (id INT PRIMARY KEY); CREATE TABLE c (p INT PRIMARY KEY REFERENCES p); " +
@@ -97,12 +106,7 @@ func TestConflictsOfPreparedTransactionSurviveRestart(t *testing.T) {
 		{"INSERT INTO p VALUES (3)", "INSERT INTO c VALUES (2)", ""},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			dir := t.TempDir()
-			c := newCluster(t, defaultScript, dir)
-			mustRun(t, c, "a", setup+"BEGIN; "+test.prepared+"; PREPARE TRANSACTION 'x'")
-			c.close()
-
-			c = newCluster(t, defaultScript, dir)
+			c := restartWithPrepared(t, setup, test.prepared)
 			defer c.close()
 			mustRun(t, c, "b", "BEGIN")
 			c.start("b", test.overlapping)
@@ -161,12 +165,7 @@ func TestPreparedSchemaChangeIsCheckedAfterRestart(t *testing.T) {
 		{"ALTER TABLE c ADD FOREIGN KEY (q) REFERENCES p", "DELETE FROM p WHERE id = 3", ""},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			dir := t.TempDir()
-			c := newCluster(t, defaultScript, dir)
-			mustRun(t, c, "a", setup+"BEGIN; "+test.prepared+"; PREPARE TRANSACTION 'x'")
-			c.close()
-
-			c = newCluster(t, defaultScript, dir)
+			c := restartWithPrepared(t, setup, test.prepared)
 			defer c.close()
 			mustRun(t, c, "b", "BEGIN")
 			poll := c.start("b", test.overlapping)

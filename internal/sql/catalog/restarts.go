@@ -20,8 +20,9 @@ type counterPosition struct {
 func Restarted(t *Txn, table *schema.Table, col *schema.Column, count int64, since uint64) {
 	if count != 0 && t.last(schemaWrite, table.Name) < 0 {
 		position := &counterPosition{column: col, count: count}
-		t.accesses = append(t.accesses,
-			access{kind: sequenceRestarted, name: table.Name, table: table, position: position, since: since, isLocked: true})
+		t.accesses = append(t.accesses, access{
+			kind: sequenceRestarted, name: table.Name, table: table, position: position, since: since, isLocked: true,
+		})
 	}
 }
 

@@ -27,7 +27,10 @@ func (check *rewriteCheck) isSound() bool {
 		// Another transaction has discarded the rows too, unless it has moved them.
 		return check.Kind == catalog.Discard && !check.NeedsAllRows
 	}
-	return !slices.ContainsFunc(check.before.pairs, check.conflictsWithKey) && check.losesNoChange() && check.admitsMissedRows()
+	if slices.ContainsFunc(check.before.pairs, check.conflictsWithKey) {
+		return false
+	}
+	return check.losesNoChange() && check.admitsMissedRows()
 }
 
 func (check *rewriteCheck) hasEffect(effects catalog.Effects) bool {

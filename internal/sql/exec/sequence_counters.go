@@ -45,7 +45,8 @@ func (d *definer) recordCounter(e *edit, old sequenceRef, col *schema.Column) {
 		return
 	}
 	if key != newKey {
-		d.recordChange(old.table.Name, catalog.Change{Effects: catalog.MovesCounter, Columns: []string{old.col().Name}}, d.since)
+		change := catalog.Change{Effects: catalog.MovesCounter, Columns: []string{old.col().Name}}
+		d.recordChange(old.table.Name, change, d.since)
 		if !setsCount {
 			lazymap.Set(&d.sequences.origins, newKey, catalog.OriginOf(d.Txn, key))
 		}

@@ -68,7 +68,8 @@ func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalo
 			if err != nil {
 				return false, err
 			}
-			check := rewriteCheck{Rewrite: rewrite, exec: r, before: &before, after: &image, written: v.writtenRows(name, last)}
+			written := v.writtenRows(name, last)
+			check := rewriteCheck{Rewrite: rewrite, exec: r, before: &before, after: &image, written: written}
 			if !check.isSound() {
 				return false, nil
 			}

@@ -48,7 +48,7 @@ func (r *Executor) notNullViolation(t *schema.Table, col *schema.Column, row typ
 // addFailedRow adds to the advice of a schema change's error at which row it has failed, if that has a primary key.
 func addFailedRow(err *sqlerr.Error, t *schema.Table, row types.Row) {
 	if key := t.DescribeValues(t.Key.Columns, row); key != "" {
-		err.Fix = strings.TrimSpace("The first such row has " + key + ". " + err.Fix)
+		err.Fix = strings.TrimSpace(err.Fix + " The first row that fails has " + key + ".")
 	}
 }
 
