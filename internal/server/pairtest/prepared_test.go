@@ -158,6 +158,7 @@ func TestPreparedSchemaChangeIsCheckedAfterRestart(t *testing.T) {
 		{"ALTER SEQUENCE s INCREMENT 1", draw, errcode.Conflict},
 		{"ALTER SEQUENCE s INCREMENT 5", draw, ""},
 		{draw + "; ALTER SEQUENCE s RENAME TO r", draw, errcode.Conflict},
+		{"ALTER SEQUENCE s INCREMENT 1; " + draw + "; ALTER SEQUENCE s RENAME TO r", draw, errcode.Conflict},
 		{draw + "; ALTER SEQUENCE s RESTART", draw, ""},
 		{drawSerial + "; ALTER TABLE t RENAME id TO k; INSERT INTO t VALUES (1)", drawSerial, errcode.Conflict},
 		{drawSerial + "; ALTER SEQUENCE t_id_seq RESTART 100", drawSerial, ""},

@@ -142,7 +142,7 @@ func (c *Catalog) recoverContinuation(t *Txn, old, changed *schema.Table, was, c
 		last, _ := was.NthValue(count)
 		count = own.Count
 		next, _ := col.NthValue(count + 1)
-		if isSetBack := !isBeyond(next, last, col.Sequence.Step); isSetBack {
+		if isSetBack := count < draws.seen && !isBeyond(next, last, col.Sequence.Step); isSetBack {
 			return
 		}
 	}
