@@ -140,14 +140,15 @@ func checkOutput(dir string) error {
 func (s site) addPage(page, temp string) error {
 	manifest := site{}
 	err := errors.Join(
-		manifest.copy(page, "package.json", "package-lock.json", "manual.js", "manual-ids.txt"),
+		manifest.copy(page, "package.json", "package-lock.json", "manual.js", "manual-ids.txt", "compress.js"),
 		manifest.write(temp),
 		s.copy(page, pageFiles...),
 	)
 	if err != nil {
 		return err
 	}
-	npm := exec.Command("npm", "ci", "--omit=dev", "--ignore-scripts", "--no-audit", "--no-fund")
+	// npm would warn that libdeflate names Node.js 24. It also runs on 20, with which the site is tested.
+	npm := exec.Command("npm", "ci", "--omit=dev", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error")
 	npm.Dir = temp
 	if _, err := run(npm); err != nil {
 		return fmt.Errorf("xterm.js comes from npm, which is part of Node.js: %w", err)

@@ -30,12 +30,10 @@ var inlinedInEngine = []string{
 	"base", "client", "codec", "commit", "effect", "msg", "mvcc", "node", "participant", "scheduler", "sim", "txn", "wal",
 }
 
-// compress prints a file in the gzip format. With these settings, zlib makes the module smaller than package gzip does.
-const compress = `process.stdout.write(zlib.gzipSync(fs.readFileSync(process.argv[1]), { level: 9, memLevel: 7 }))`
-
 const mainPackage = "conclave/internal/web/wasm"
 
-// addProgram adds the WebAssembly module, Go's loader for it, and the notices of its libraries.
+// addProgram adds the WebAssembly module, Go's loader for it, and the notices of its libraries. addPage must have
+// installed the npm packages in temp.
 func (s site) addProgram(root, temp string) error {
 	modfile, err := patchModules(root, temp)
 	if err != nil {
@@ -55,7 +53,7 @@ func (s site) addProgram(root, temp string) error {
 	if _, err := run(compile); err != nil {
 		return err
 	}
-	packed, packErr := exec.Command("node", "-e", compress, wasm).Output()
+	packed, packErr := exec.Command("node", filepath.Join(temp, "compress.js"), wasm).Output()
 	libraries, noticeErr := notices.OfProgram(mainPackage, target)
 	goroot, envErr := run(exec.Command("go", "env", "GOROOT"))
 	if err := errors.Join(packErr, noticeErr, envErr); err != nil {
