@@ -129,6 +129,7 @@ var (
 	getRow     *Row // cached for the fast path of RowOf
 	putRow     *Row
 	selectRow  *Row
+	updateRow  *Row
 	beginRow   *Row
 	commitRow  *Row
 )
@@ -161,6 +162,7 @@ func init() {
 	}
 	getRow, putRow = byType[reflect.TypeFor[Get]()], byType[reflect.TypeFor[Put]()]
 	selectRow = byType[reflect.TypeFor[Select]()]
+	updateRow = byType[reflect.TypeFor[Update]()]
 	beginRow, commitRow = byType[reflect.TypeFor[Begin]()], byType[reflect.TypeFor[Commit]()]
 }
 
@@ -173,6 +175,8 @@ func RowOf(s Stmt) *Row {
 		return getRow
 	case Select:
 		return selectRow
+	case Update:
+		return updateRow
 	case Begin:
 		return beginRow
 	case Commit:
