@@ -245,6 +245,9 @@ func (r *Executor) appendParentTasks(tasks []referenceTask, t *schema.Table) []r
 // appendRemovalTasks appends one copy of task for the deleted rows of its parent, and one for the updated rows.
 func (r *Executor) appendRemovalTasks(tasks []referenceTask, task referenceTask) []referenceTask {
 	task.referenced = task.parent.Referenced(task.fk)
+	if task.referencedIndex(r) == nil {
+		return tasks
+	}
 	task.removesParent = true
 	task.action = task.fk.OnDelete
 	tasks = r.appendTask(tasks, task, func(c *rowChange) bool {
@@ -254,6 +257,22 @@ func (r *Executor) appendRemovalTasks(tasks []referenceTask, task referenceTask)
 	return r.appendTask(tasks, task, func(c *rowChange) bool {
 		return c.after != nil && r.triggersAction(c, &task)
 	})
+}
+
+// referencedIndex returns the parent's key that the foreign key references. If there is none, it fails the statement.
+// After a wait, the statement can have one of the two schemas from before a change, and the other from after it.
+func (task *referenceTask) referencedIndex(r *Executor) *schema.Index {
+	if index := task.parent.UniqueOn(task.referenced); index != nil {
+		return index
+	}
+	for _, t := range []*schema.Table{task.parent, task.child} {
+		if _, isNewer := r.newerSchema(t); isNewer {
+			r.failMoved(t)
+		}
+	}
+	r.fail(sqlerr.New(sqlerr.InvalidForeignKey, "%s has lost the key that %s references",
+		schema.FormatTable(task.parent), schema.FormatName(task.fk.Name)))
+	return nil
 }
 
 // triggersAction reports whether a change of a parent row triggers the referential action of task.
@@ -318,10 +337,8 @@ func (task *referenceTask) checkParents(r *Executor) {
 		r.checkedKeys = append(r.checkedKeys, task.fk)
 	}
 	t := task.parent
-	index := t.UniqueOn(task.referenced)
+	index := task.referencedIndex(r)
 	if index == nil {
-		r.fail(sqlerr.New(sqlerr.InvalidForeignKey, "%s has lost the key that %s references",
-			schema.FormatTable(t), schema.FormatName(task.fk.Name)))
 		return
 	}
 	if task.found != nil {
