@@ -49,7 +49,7 @@ const (
 	AddsEntries    // a new index gets the entries of the existing rows
 	RemovesEntries // the entries of an index are deleted
 	MissesEntries  // rows may have been inserted between the scan of the old entries and that of the rows
-	MissesChildren // parents are removed under a snapshot that lacks one of their foreign keys
+	MissesChildren // parents are removed without the check of one of their foreign keys
 	RemovesParents // values that a child can reference are removed without the locks on their guards
 	ReplacesKey    // they are removed with their column, and the children are not locked or checked
 	ChangesText    // the text that is stored under the name of a column changes
@@ -320,7 +320,7 @@ func (c *Catalog) conflictError(a *access) error {
 	switch {
 	case c.overlapsValidation(a):
 	case a.change.Effects == MissesChildren:
-		format = "another transaction added a foreign key that references a row of %s that this one removes."
+		format = "another transaction added or changed a foreign key that references a row of %s that this one removes."
 	case a.kind == rowWrite && !a.table.IsTable():
 		format = "another transaction dropped or altered %s while this one was using it."
 	case a.kind == rowWrite:

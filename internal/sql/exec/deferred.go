@@ -118,19 +118,24 @@ func (d deferrer) setConstraints() {
 		if t := d.exec.table(check.Table); isDue && t != nil {
 			d.schedule(t, check)
 		}
+		if isDue && d.exec.hasStatementSnapshots() {
+			catalog.RanDeferred(d.exec.Catalog, d.exec.Txn, check)
+		}
 	}
 	if !d.exec.halted {
 		d.exec.step = (*Executor).enforceReferences
 	}
 }
 
-// schedule adds a deferred check to the task of its constraint, unless that has been dropped.
+// schedule adds a deferred check to the task of its constraint, unless that has been dropped. Another
+// transaction may have given its name to a constraint with other columns.
 func (d deferrer) schedule(t *schema.Table, check catalog.Deferred) {
-	if i := t.Index(check.Constraint); i != nil && i.Constraint {
+	fits := func(columns []int) bool { return len(columns) == len(check.Keys[0]) }
+	if i := t.Index(check.Constraint); i != nil && i.Constraint && fits(i.Columns) {
 		d.exec.uniqueChecks = append(d.exec.uniqueChecks, uniqueCheck{table: t, index: i, keys: check.Keys})
 	}
 	fk := t.ForeignKey(check.Constraint)
-	if fk == nil {
+	if fk == nil || !fits(fk.Columns) {
 		return
 	}
 	at := slices.IndexFunc(d.exec.tasks, func(task referenceTask) bool { return task.fk == fk })
