@@ -222,6 +222,10 @@ func (d *definer) noteRow(e *edit, old, row types.Row) {
 		e.oldRows = append(e.oldRows, slices.Clone(old))
 	}
 	e.hasRows = true
+	// The search for the latest children of a removed parent must not find the row as it was.
+	if e.converted != nil && source.ForeignKeys != nil && !d.hasStatementSnapshots() {
+		d.Txn.ChangedRow(source.RowKey(old))
+	}
 	for c := 0; e.rewrites && c < len(row); c++ {
 		col := &e.after.Columns[c]
 		if e.converted[col.Name] == nil && !slices.Contains(e.added, col.Name) {

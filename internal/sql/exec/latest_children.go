@@ -20,6 +20,9 @@ type latestSearch struct {
 	reader *reader
 	// fk is the foreign key as the reader's schema defines it. It is nil if no row can matter.
 	fk *schema.ForeignKey
+	// written has the result of the latest call of writtenKeys, which was for writtenSpan.
+	written     []string
+	writtenSpan schema.Span
 }
 
 // sameForeignKey returns the foreign key of t that links the same columns as fk does in other, or nil.
@@ -96,7 +99,7 @@ func (s *latestSearch) run(r *Executor, task *referenceTask) bool {
 		}
 		c, refers := task.byKey[hashColumns(row, s.fk.Columns)]
 		switch {
-		case !refers || task.seen[t.RowKey(row)] || r.Txn.HasChangedRow(t.RowKey(row)):
+		case !refers || task.seen[t.RowKey(row)] || s.isOverwritten(r, row):
 		case task.restricts():
 			task.failStillReferenced(r, c)
 		default:
@@ -108,4 +111,27 @@ func (s *latestSearch) run(r *Executor, task *referenceTask) bool {
 		s.reader = nil
 	}
 	return !r.halted
+}
+
+// isOverwritten reports whether the commit of the transaction would replace the reference of a committed child. A
+// change of the row does not if it has been undone, or with LAYOUT COLUMNS if it has written other columns.
+func (s *latestSearch) isOverwritten(r *Executor, child types.Row) bool {
+	t := s.reader.table
+	key := t.RowKey(child)
+	if isChanged := r.Txn.HasChangedRow(key); !isChanged || r.previewer() == nil {
+		return isChanged
+	}
+	if t.ByColumn {
+		key += t.Columns[s.fk.Columns[0]].Name
+	}
+	span := schema.Span{From: key, To: key + "\x00"}
+	// A shared store visits all writes of the transaction, whatever the span, so it is asked only once.
+	if r.Catalog.Shared {
+		span = rowsOf(t.Name)
+	}
+	if span != s.writtenSpan {
+		s.written = r.writtenKeys(span)
+		s.writtenSpan = span
+	}
+	return hasKey(s.written, key)
 }
