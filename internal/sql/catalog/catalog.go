@@ -128,6 +128,8 @@ type Txn struct {
 	locks                 []tableLock
 	tablesRead            []string        // see Read
 	sources               map[string]bool // see UsedAsSource
+	rewritten             map[string]bool // see NeedsRowFunctions
+	rowFunctions          []recordedFunction
 	drawn                 []string        // the counters that it has advanced outside the transaction
 	changedRows           map[string]bool // the rows with foreign keys that it has updated or deleted
 	lockedParents         map[string]bool // see LockedParent
@@ -157,6 +159,8 @@ type access struct {
 	tablesRead int32         // of a savepoint: how many there were
 	exclusive  int32         // of a savepoint: how many of Catalog.exclusive the transaction had
 	deferrals  *deferrals    // of a savepoint
+	// numRowFunctions is set in a savepoint, to the length that Txn.rowFunctions had.
+	numRowFunctions int32
 
 	// keys is set in an access of the kind rowsReplaced.
 	keys *[]string
@@ -204,6 +208,8 @@ func (c *Catalog) Begin(t *Txn) {
 	t.lockedParents, t.removed, t.counters, t.hasRolledBackCounters = nil, nil, nil, false
 	t.watchers = nil
 	t.sources = nil
+	t.rewritten = nil
+	t.rowFunctions = nil
 	t.lockedCounters = nil
 	t.hasDrawn = false
 }
@@ -255,12 +261,14 @@ func (c *Catalog) Sees(t *Txn, op *engine.Op) {
 	case engine.OpSavepoint:
 		saved := t.deferrals
 		t.accesses = append(t.accesses, access{kind: savepointMark, name: op.Key, deferrals: &saved, isLocked: !op.NoLock,
-			tablesRead: int32(len(t.tablesRead)), exclusive: c.keepExclusive(t, math.MaxInt32)})
+			tablesRead: int32(len(t.tablesRead)), exclusive: c.keepExclusive(t, math.MaxInt32),
+			numRowFunctions: int32(len(t.rowFunctions))})
 	case engine.OpRollbackTo:
 		t.ForgetLocks()
 		if i := t.last(savepointMark, op.Key); i >= 0 {
 			t.accesses, t.deferrals = t.accesses[:i+1], *t.accesses[i].deferrals
 			t.tablesRead = t.tablesRead[:t.accesses[i].tablesRead]
+			t.rowFunctions = t.rowFunctions[:t.accesses[i].numRowFunctions]
 			c.keepExclusive(t, t.accesses[i].exclusive)
 			t.rollBackCounters(t.accesses[i].isLocked && !c.Shared)
 		}

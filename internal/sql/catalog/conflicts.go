@@ -36,6 +36,7 @@ const (
 
 	InsertsRows    // INSERT or COPY
 	UpdatesRows    // UPDATE or DELETE
+	ComputesValues // an UPDATE or DELETE may depend on the values that it replaces
 	changesKey     // a connection's UPDATE of the primary key
 	MayChangeKeys  // a statement that writes the table changes a primary key, perhaps that of another table
 	ReferencesRows // the check of a foreign key has found its parents in the table

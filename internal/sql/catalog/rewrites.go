@@ -3,7 +3,6 @@ package catalog
 import (
 	"slices"
 
-	"conclave/internal/sql/bind"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/types"
 )
@@ -31,10 +30,13 @@ type Rewrite struct {
 	// Rows has the rows whose changes the statement would lose. It is empty if locks or the store
 	// exclude those.
 	Rows []types.Row
-	// Copied has the columns whose values the new rows keep, and Conversions what they compute from the
-	// old rows. A change that affects neither is not lost.
-	Copied      []int
-	Conversions []*bind.Expr
+	// Functions has what the statement makes of a row. RewritesOf adds those of the later statements.
+	Functions []RowFunction
+	// MayMissComputedValue is set by RewritesOf if another transaction has computed a value from the one that it
+	// replaced, as SET v = v + 1 does.
+	MayMissComputedValue bool
+	// MayMissMovedRow is set by RewritesOf if another transaction may have given a row a new key.
+	MayMissMovedRow bool
 	// OwnKeys has the sorted keys that the transaction had written before. Rows has its values for those.
 	OwnKeys []string
 	// NewKeys has the sorted keys that the statement gives to rows without checking that they are still unused.
@@ -50,30 +52,29 @@ type Rewrite struct {
 	// has the sorted keys that it has not missed.
 	HasFoundKeys bool
 	FoundKeys    []string
+
+	// laterFunctions is the position in Txn.rowFunctions of the first later statement. It is noLaterFunctions if those
+	// do not count.
+	laterFunctions int
 }
 
 // RemovesRows reports whether the statement is a TRUNCATE or a DROP TABLE, or the half of RENAME TO that drops.
 func (r *Rewrite) RemovesRows() bool { return r.Kind == Removal || r.Kind == Discard }
-
-// dropsColumn reports whether the new rows have nothing of an old column.
-func (r *Rewrite) dropsColumn(name string) bool {
-	c := r.Table.Column(name)
-	readsColumn := func(e *bind.Expr) bool { return e.Reads(bind.Range{Lo: c, Hi: c + 1}) }
-	return c >= 0 && !slices.Contains(r.Copied, c) && !slices.ContainsFunc(r.Conversions, readsColumn)
-}
 
 // Rewrote records a Rewrite by a statement of t that has started at the clock since. If t has given the table a
 // new name, others cannot have changed the rows under that.
 func Rewrote(c *Catalog, t *Txn, r Rewrite, since uint64) {
 	name := r.Table.Name
 	hasNewName := t.last(tableNamed, name) >= 0 && (c.hasNewOwner(t, name) || c.lookCommitted(name) == nil)
-	if !hasNewName {
-		t.accesses = append(t.accesses, access{kind: rowsRewritten, name: name, rewrite: &r, since: since})
+	if hasNewName {
+		return
 	}
+	t.addRewriteFunctions(&r)
+	t.accesses = append(t.accesses, access{kind: rowsRewritten, name: name, rewrite: &r, since: since})
 }
 
 // RewritesOf returns what Rewrote has recorded for a table, for a commit of t after some earlier ones. It leaves
-// out the rows and the columns that t has gone on to discard.
+// out the rows that t has gone on to discard.
 func RewritesOf(c *Catalog, t *Txn, table string, earlier []*Txn) (list []Rewrite) {
 	others := slices.DeleteFunc(slices.Concat(earlier, c.pending), func(other *Txn) bool { return other == t })
 	othersHave := func(effects Effects, since uint64) bool {
@@ -81,7 +82,6 @@ func RewritesOf(c *Catalog, t *Txn, table string, earlier []*Txn) (list []Rewrit
 		return c.isInvalidatedByCommitted(a) || slices.ContainsFunc(others, a.isInvalidatedByTxn)
 	}
 	areDiscarded := false
-	mayCopyColumns := IsSource(t, table) || HasEffect(t, table, writesRows|RemovesRows)
 	for _, a := range slices.Backward(t.accesses) {
 		if a.kind != rowsRewritten || a.name != table {
 			continue
@@ -95,13 +95,13 @@ func RewritesOf(c *Catalog, t *Txn, table string, earlier []*Txn) (list []Rewrit
 		case areDiscarded:
 			continue
 		}
-		if len(list) > 0 && !mayCopyColumns {
-			next := &list[len(list)-1]
-			isDropped := func(column int) bool { return next.dropsColumn(r.Table.Columns[column].Name) }
-			r.Copied = slices.DeleteFunc(slices.Clone(r.Copied), isDropped)
+		if len(r.Rows) > 0 {
+			r.Functions = slices.Concat(r.Functions, t.functionsAfter(&r))
+			r.MayMissComputedValue = othersHave(ComputesValues|RewritesRows, a.since)
 		}
 		// An old row that has got a new key looks like a new row.
-		mayMissOldRow := r.RemovesRows() && othersHave(MayChangeKeys|MovesRows, a.since)
+		r.MayMissMovedRow = othersHave(MayChangeKeys|MovesRows, a.since)
+		mayMissOldRow := r.RemovesRows() && r.MayMissMovedRow
 		mayRepeatValue := r.ReplacesSequence && othersHave(drawsValues, a.since)
 		r.NeedsAllRows = mayMissOldRow || mayRepeatValue || c.hasNewOwner(t, table)
 		list = append(list, r)

@@ -29,6 +29,8 @@ func TestStateCoversEveryField(t *testing.T) {
 		"formerOwnerDroppedAt":  func() { c.entry("t").formerOwnerDroppedAt++ },
 		"lockedCounters":        func() { txn.lockedCounters = set },
 		"sources":               func() { txn.sources = set },
+		"rewritten":             func() { txn.rewritten = set },
+		"rowFunctions":          func() { txn.rowFunctions = []recordedFunction{{table: "t"}} },
 		"locks":                 func() { txn.locks = []tableLock{{name: "t"}} },
 		"tablesRead":            func() { txn.tablesRead = []string{"t"} },
 		"drawn":                 func() { txn.drawn = []string{"t"} },

@@ -19,6 +19,9 @@ func (r *Executor) noteScan(n *plan.Scan) {
 	if st == nil || r.isAutocommit() {
 		return
 	}
+	if catalog.NeedsRowFunctions(r.Txn, n.Table.Name) {
+		r.noteScanFunction(n)
+	}
 	if r.isQuery() {
 		if !r.Env.Postgres && catalog.HasUncheckedClaim(r.Txn, n.Table.Name) && r.readsUnlockedRows(n) {
 			r.noteCopiedScan(n)

@@ -96,13 +96,8 @@ func (d *definer) recordRewrite(e *edit) {
 		rewrite.HasFoundKeys = true
 		rewrite.FoundKeys = d.writtenKeys(rowsOf(name))
 	}
-	for c := 0; e.after != nil && c < len(e.after.Columns); c++ {
-		col := &e.after.Columns[c]
-		if conversion := e.converted[col.Name]; conversion != nil {
-			rewrite.Conversions = append(rewrite.Conversions, conversion)
-		} else if was := e.sourceOf(col); was >= 0 {
-			rewrite.Copied = append(rewrite.Copied, was)
-		}
+	if !rewrite.RemovesRows() {
+		rewrite.Functions = d.rowFunctionsOf(e)
 	}
 	rewrite.OwnKeys = e.ownKeys
 	rewrite.NewKeys = d.uncheckedNewKeys(e)

@@ -44,6 +44,7 @@ func (r *Executor) openWrite(n *plan.Write) operator {
 		u = new(update)
 	}
 	u.writer, u.isBlind = w, r.isBlind(n.Write)
+	u.isIndependent = n.Kind == parse.Update && n.Source.From.Table != nil && r.ignoresOldValues(n.Write, n.Columns)
 	u.input.operator = r.open(n.Input)
 	return u
 }
@@ -111,12 +112,20 @@ func (r *Executor) isBlind(w *bind.Write) bool {
 	return true
 }
 
+// ignoresOldValues reports whether a write of one table reads neither the columns that it assigns, nor a subquery.
+func (r *Executor) ignoresOldValues(w *bind.Write, assigned []int) bool {
+	isRead := func(c int) bool { return r.plan.Unused(bind.Range{Lo: w.Row.Lo + c, Hi: w.Row.Lo + c + 1}) == 0 }
+	return !slices.ContainsFunc(assigned, isRead) && len(r.plan.Subqueries) == 0
+}
+
 // update runs UPDATE and DELETE.
 type update struct {
 	writer
 	input   input
 	isBlind bool
 	change  rowChange // of the current row, while its assignments are evaluated
+
+	isIndependent bool // see rowChange
 }
 
 func (u *update) next(r *Executor) bool {
@@ -131,8 +140,7 @@ func (u *update) next(r *Executor) bool {
 				u.input.consume(r)
 				continue
 			}
-			*c = (rowChange{table: t, before: r.save(row),
-				isBlind: u.isBlind})
+			*c = rowChange{table: t, before: r.save(row), isBlind: u.isBlind, isIndependent: u.isIndependent}
 			if u.Kind == parse.Update {
 				c.after = r.save(row)
 				catalog.NotifyWatcher(r.Txn, t, row, u.Columns)
@@ -375,9 +383,13 @@ func (in *insert) updateConflicting(r *Executor, i *schema.Index, proposed types
 	case r.rowsWritten[t.OwnedKey(&t.Key, u.old)]: // by an element of WITH that SET has read
 		*u = upsert{}
 	default:
-		in.writeRow(r, rowChange{table: t, before: u.old, after: u.row,
-			isBlind: r.Txn.Options.Pessimistic},
-			writtenColumns(t, clause.Columns))
+		if catalog.NeedsRowFunctions(r.Txn, t.Name) {
+			r.noteUpsertFunction(in.Write, u.old)
+		}
+		c := rowChange{table: t, before: u.old, after: u.row, isBlind: r.Txn.Options.Pessimistic}
+		insertsValues := in.Source.From != nil && in.Source.From.Values != nil
+		c.isIndependent = insertsValues && r.ignoresOldValues(in.Write, clause.Columns)
+		in.writeRow(r, c, writtenColumns(t, clause.Columns))
 	}
 }
 

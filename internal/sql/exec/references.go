@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -485,6 +486,9 @@ func (task *referenceTask) handleChildren(r *Executor) {
 		}
 		task.isLocked = false
 		task.values = task.values[:0]
+	}
+	if task.cascaded != nil && catalog.NeedsRowFunctions(r.Txn, task.child.Name) {
+		r.noteUnknownFunction(task.child)
 	}
 	for _, c := range task.cascaded {
 		r.addChange(c, writtenColumns(task.child, task.fk.Columns))

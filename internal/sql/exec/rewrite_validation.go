@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/sql/bind"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/types"
@@ -81,32 +80,71 @@ func (check *rewriteCheck) expectedRows() []types.Row {
 	if len(check.after.pairs) == 0 && !check.mayHaveCopied() {
 		return nil
 	}
-	if check.mayHaveMoved() {
+	if check.mayHaveMoved() || check.mayMissConversion() {
 		return check.Rows
 	}
 	return slices.DeleteFunc(slices.Clone(check.Rows), func(row types.Row) bool {
-		key := check.Table.OwnedKey(&check.Table.Key, row)
-		return !check.before.has(key) && !check.after.has(key)
+		span := check.Table.SpanAround(check.Table.OwnedKey(&check.Table.Key, row))
+		return !check.before.hasKeyIn(span) && !check.after.hasKeyIn(span)
 	})
 }
 
-// losesNoChange reports whether the rewrite would make the same of the committed rows as of those that it has read.
+// mayMissConversion reports whether a row that is gone may live on under another key, with values that the rewrite
+// should have changed.
+func (check *rewriteCheck) mayMissConversion() bool {
+	return check.MayMissMovedRow && check.hasEffect(catalog.ChangesText)
+}
+
+// losesNoChange reports whether the transaction would make the same of the committed rows as of those that it has read.
 func (check *rewriteCheck) losesNoChange() bool {
 	// The other keys keep their changes. With LAYOUT COLUMNS they include those of a new column.
 	overwritten := tableImage{table: check.before.table}
 	overwritten.pairs = slices.DeleteFunc(slices.Clone(check.before.pairs), check.isMissed)
-	// Both lists are in the order of their keys, and the table may have gained rows.
 	expected := check.expectedRows()
-	rows, _ := overwritten.decode(check.Table)
-	if len(expected) > 0 && !overwritten.hasSameValues(check.Table, rows) {
+	if len(expected) == 0 {
+		return true
+	}
+	rows, areValid := overwritten.decode(check.Table)
+	if !areValid || !overwritten.hasSameValues(check.Table, rows) {
 		return false
 	}
+	byKey := map[string]types.Row{}
 	for _, row := range rows {
-		if len(expected) > 0 && check.convertsAlike(check.withOwnColumns(row, expected[0]), expected[0]) {
-			expected = expected[1:]
+		byKey[check.Table.RowKey(row)] = row
+	}
+	for _, read := range expected {
+		committed := check.withOwnColumns(byKey[check.Table.RowKey(read)], read)
+		if committed == nil && check.mayMissConversion() {
+			return false
+		}
+		if !check.makesSameRow(read, committed) && !check.isAlreadyRewritten(read, committed) {
+			return false
 		}
 	}
-	return len(expected) == 0
+	return true
+}
+
+// makesSameRow reports whether the rewrite and the later statements make the same of two versions of a row.
+// USING NULL, for example, loses no change of its column, and neither does a rewrite that is followed by a DELETE.
+func (check *rewriteCheck) makesSameRow(read, committed types.Row) bool {
+	v := catalog.RowVersions{Table: check.Table, Read: read, Committed: committed}
+	for i := 0; !slices.Equal(v.Read, v.Committed); i++ {
+		if i == len(check.Functions) || !check.Functions[i].Apply(&v) {
+			return false
+		}
+	}
+	return true
+}
+
+// isAlreadyRewritten reports whether other transactions have given a row the values that the rewrite gives it, and
+// would have done so after the rewrite too. If USING v + 1 has read 1, that is so for SET v = 2. SET v = v + 1 leaves
+// the same row, but one of the two increments would be lost.
+func (check *rewriteCheck) isAlreadyRewritten(read, committed types.Row) bool {
+	v := catalog.RowVersions{Table: check.Table, Read: read}
+	if check.MayMissComputedValue || !check.Functions[0].Apply(&v) {
+		return false
+	}
+	return v.Table.Descriptor() == check.Table.Descriptor() && slices.Equal(v.Read, committed)
 }
 
 // admitsMissedRows reports whether each row that was written with the old schema ends up as an INSERT would store it
@@ -153,7 +191,7 @@ func (r *Executor) isStoredAsNew(old, t *schema.Table, pairs []engine.Pair, row 
 // transaction had written have their values from the row that it has read.
 func (check *rewriteCheck) withOwnColumns(committed, read types.Row) types.Row {
 	t := check.Table
-	if !t.ByColumn {
+	if !t.ByColumn || committed == nil {
 		return committed
 	}
 	row := slices.Clone(committed)
@@ -164,19 +202,4 @@ func (check *rewriteCheck) withOwnColumns(committed, read types.Row) types.Row {
 		}
 	}
 	return row
-}
-
-// convertsAlike reports whether two rows have the same key, and the rewrite would make the same row of both.
-// USING NULL, for example, loses no change of its column.
-func (check *rewriteCheck) convertsAlike(a, b types.Row) bool {
-	if slices.Equal(a, b) {
-		return true
-	}
-	differs := func(c int) bool { return a[c] != b[c] }
-	if slices.ContainsFunc(check.Table.Key.Columns, differs) || slices.ContainsFunc(check.Copied, differs) {
-		return false
-	}
-	return !slices.ContainsFunc(check.Conversions, func(e *bind.Expr) bool {
-		return e.IsVolatile() || check.exec.evalOn(e, a) != check.exec.evalOn(e, b) || check.exec.halted
-	})
 }

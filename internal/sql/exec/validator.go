@@ -190,6 +190,10 @@ func (image *tableImage) has(key string) bool {
 	return exists
 }
 
+func (image *tableImage) hasKeyIn(span schema.Span) bool {
+	return len(pairsIn(image.pairs, span.From, span.To)) > 0
+}
+
 // hasSameValues reports whether the rows, as decoded with an older schema, have lost nothing. An INT column
 // reads the TEXT '07' as 7, for example.
 func (image *tableImage) hasSameValues(old *schema.Table, rows []types.Row) bool {

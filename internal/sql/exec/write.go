@@ -37,6 +37,8 @@ type writeState struct {
 	checkedKeys []*schema.ForeignKey
 	// rowEffects says whether the statement inserts, and whether it updates or deletes, rows of any table.
 	rowEffects catalog.Effects
+	// rowFunctions has what the statement does with rows that its transaction has rewritten.
+	rowFunctions []notedFunction
 }
 
 // write is the change of one key. existed and exists say whether it has a value before and after.
@@ -61,6 +63,8 @@ type rowChange struct {
 	n             int  // the number of the row in an imported file
 	isBlind       bool // the row can be overwritten without a check of its current value
 	isFresh       bool // its keys are known to be unused
+	// isIndependent is set in an update that does not depend on the values that it replaces.
+	isIndependent bool
 	// wasParent is set in a deferred check that the removal of a parent has caused.
 	wasParent bool
 }
@@ -104,10 +108,13 @@ func (r *Executor) addChange(c rowChange, columns []int) {
 	if !slices.Contains(r.tables, t) {
 		r.tables = append(r.tables, t)
 	}
-	if c.before == nil {
+	switch {
+	case c.before == nil:
 		r.rowEffects |= catalog.InsertsRows
-	} else {
+	case c.isIndependent:
 		r.rowEffects |= catalog.UpdatesRows
+	default:
+		r.rowEffects |= catalog.UpdatesRows | catalog.ComputesValues
 	}
 	hasLaterChecks := t.ForeignKeys != nil || t.Children != nil || hasDeferrableIndex(t)
 	mayNeedGuardLock := r.Env.Postgres && c.before != nil && !c.isBlind // see guardRemovedKeys
@@ -474,6 +481,7 @@ func (r *Executor) finish() {
 	if r.ddl != nil || catalog.NeedsValidator(r.Catalog) {
 		r.setValidator()
 	}
+	r.recordRowFunctions()
 	if r.ddl != nil {
 		r.ddl.record()
 	} else {
