@@ -229,7 +229,10 @@ func split(statements string) []string { return strings.Split(statements, "; ") 
 
 func newPair(kind clientKind, seed uint64) *pair {
 	g := generator{rand.New(rand.NewPCG(seed, uint64(len(kind))))}
-	s := scenarios[g.IntN(len(scenarios))]
+	return g.pair(kind, scenarios[g.IntN(len(scenarios))])
+}
+
+func (g generator) pair(kind clientKind, s scenario) *pair {
 	p := &pair{kind: kind, settings: g.settings(kind)}
 	for _, alternatives := range s.setup {
 		p.setup = append(p.setup, split(g.pick(alternatives...))...)
