@@ -40,6 +40,9 @@ func TestErrorsAreWordedForConnections(t *testing.T) {
 		"SELECT 1 WHERE ":                             "syntax error at end of input",
 		"SELECT * FROM accounts":                      "CONCLAVE DELETE removes it",
 		"CREATE TABLE z (a text DEFAULT pg_sleep(1))": "of a table | Call it in a query",
+
+		"CREATE TABLE z (n int CHECK (n > 5)); ALTER TABLE z ALTER n TYPE text":                  "| DROP CHECK (n > 5) first",
+		"CREATE TABLE z (n int); CREATE INDEX i ON z ((n + 1)); ALTER TABLE z ALTER n TYPE text": "integer), in the index i",
 	} {
 		_, err := c.PgConn().Exec(c.ctx, sql).ReadAll()
 		if e := pgErrorOf(t, err); !strings.Contains(e.Message+" | "+e.Hint, want) {

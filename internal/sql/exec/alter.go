@@ -3,6 +3,7 @@ package exec
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sql/bind"
@@ -413,9 +414,9 @@ func (d *definer) checkChildren(e *edit) {
 				d.fail(err.Advise("Drop the foreign key %s of %s first, and add it again once both columns have one type.",
 					schema.FormatName(fk.Name), d.names().format(name)))
 			case !d.cascades():
-				d.fail(sqlerr.New(sqlerr.DependentObjects, "the foreign key %s of %s depends on %s",
-					schema.FormatName(fk.Name),
-					d.names().format(name), d.names().format(e.name)).
+				d.fail(sqlerr.New(sqlerr.DependentObjects, "the foreign key %s of %s depends on %s (%s)",
+					schema.FormatName(fk.Name), d.names().format(name), d.names().format(e.name),
+					strings.Join(fk.ParentColumns, ", ")).
 					Advise("CASCADE drops that constraint too."))
 			case d.edit(name) != nil:
 				d.edit(name).after.DropConstraint(fk.Name)

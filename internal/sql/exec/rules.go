@@ -152,10 +152,24 @@ func (d *definer) keepTypes(s schema.Stored, e *edit) {
 		err = cmp.Or(err, errCastToOtherType())
 	}
 	if err != nil && d.Env.ChecksStrictly() {
-		d.fail(err)
+		// The position is one in the stored expression, and so would mark a wrong place in the statement.
+		sqlerr.WithPosition(err, parse.Pos{})
+		place := describeStored(s, text)
+		d.fail(sqlerr.InStoredText(err, place).Advise("DROP %s first, and define it again afterwards.", place))
 	} else if err != nil {
 		*s.Text, *s.Expr = text, tree
 	}
+}
+
+// describeStored names a stored expression with the given text.
+func describeStored(s schema.Stored, text string) string {
+	switch {
+	case s.Column != nil:
+		return "the default of " + schema.FormatName(s.Column.Name)
+	case s.Index != nil:
+		return "the index " + schema.FormatName(s.Index.Name)
+	}
+	return "CHECK (" + text + ")"
 }
 
 // checkIndex fails if an index depends on more than its row, or a constant part of it fails.

@@ -46,8 +46,9 @@ func (r *Executor) notNullViolation(t *schema.Table, col *schema.Column, row typ
 }
 
 // addFailedRow adds to the advice of a schema change's error at which row it has failed, if that has a primary key.
+// A conversion may have made that key NULL, which then names no row.
 func addFailedRow(err *sqlerr.Error, t *schema.Table, row types.Row) {
-	if key := t.DescribeValues(t.Key.Columns, row); key != "" {
+	if key := t.DescribeValues(t.Key.Columns, row); key != "" && !hasNull(row, t.Key.Columns) {
 		err.Fix = strings.TrimSpace(err.Fix + " The first row that fails has " + key + ".")
 	}
 }
