@@ -23,3 +23,9 @@ func (hooks) WouldRefuse(c *Cluster, txns []uint64) bool {
 	defer lock(c).Unlock()
 	return clientsOf(c).WouldRefuse(txns)
 }
+
+// StartTS returns the start timestamp of an open transaction, or 0 if it has none.
+func (hooks) StartTS(c *Cluster, txn uint64) uint64 {
+	defer lock(c).Unlock()
+	return uint64(clientsOf(c).StartTS(base.TxnID(txn)))
+}

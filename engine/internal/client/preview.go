@@ -50,6 +50,14 @@ func (c *Clients) WrittenKeys(id base.TxnID, span base.Span) (keys []string) {
 	return keys
 }
 
+// StartTS returns the start timestamp of an open transaction, or 0 if it has none.
+func (c *Clients) StartTS(id base.TxnID) base.TS {
+	if t := c.findOpen(id); t != nil && t.coord != nil {
+		return t.coord.Start
+	}
+	return 0
+}
+
 // Preview returns the contents of a span after txns have committed in that order.
 func (c *Clients) Preview(span base.Span, txns []uint64) (values map[string]string, isKnown bool) {
 	values = map[string]string{}

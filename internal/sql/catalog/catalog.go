@@ -46,6 +46,8 @@ type Catalog struct {
 
 	// validator is nil until a statement has called SetValidator.
 	validator Validator
+	// timestamps is nil unless a statement has called SetTimestamps.
+	timestamps Timestamps
 	// hasValidatedParents is set once a transaction has had the effect validatesParents.
 	hasValidatedParents bool
 	// hasReplacedKeys is set once a transaction with the effect ReplacesKey has begun to commit.
@@ -109,6 +111,8 @@ type cacheEntry struct {
 	schemaChangedAt uint64
 	// changes has each distinct change of the table that has been committed.
 	changes []committedChange
+	// committedBy is set only if timestamps come from clocks.
+	committedBy commitTimestamps
 	// owner is the latest table that has been given the name; see lastOwnerOf. formerOwnerDroppedAt is the
 	// clock at which the one before it was dropped or renamed.
 	owner                TableID
@@ -364,6 +368,9 @@ func (c *Catalog) Commit(t *Txn) error {
 	if err := c.checkDependencies(t); err != nil && !c.isLeftToStore(t) {
 		return err
 	}
+	if err := c.checkSkew(t); err != nil {
+		return err
+	}
 	c.pending = append(c.pending, t)
 	c.addReplacement(t)
 	// Others may have reserved row numbers since t reset their counter.
@@ -409,6 +416,9 @@ func (c *Catalog) End(t *Txn, outcome Outcome) {
 		return
 	}
 	c.clock++
+	if UsesClocks(c) {
+		c.noteTimestamps(t)
+	}
 	for _, a := range t.accesses {
 		cached := c.tables[a.name]
 		if a.change.Effects != 0 {

@@ -58,6 +58,10 @@ const (
 	validatesParents // the validation of a COMMIT has examined the table as a parent
 )
 
+// effectsOfWriter has the effects that INSERT, UPDATE and DELETE can have without a schema change.
+const effectsOfWriter = writesRows | drawsValues | InsertsRows | UpdatesRows | ComputesValues | changesKey |
+	MayChangeKeys | ReferencesRows
+
 // independentOfData has the effects whose conflicts no validation can excuse.
 const independentOfData = writesRows | writesSchema | claimsTable
 
@@ -300,7 +304,8 @@ func (c *Catalog) invalidatesPending(a *access) bool {
 }
 
 // CheckTable is called when t has found a key that is no row of a table. It returns a conflict if t has
-// written that table or its schema, and a concurrent transaction has written it too.
+// written that table or its schema, and a concurrent transaction has written it too, or if a skewed clock may have
+// hidden a schema change from t.
 func CheckTable(c *Catalog, t *Txn, table string) error {
 	for i := range t.accesses {
 		a := &t.accesses[i]
@@ -311,6 +316,9 @@ func CheckTable(c *Catalog, t *Txn, table string) error {
 		if isOverwritten || c.certainlyConflicts(a) || c.mayConflict(a) {
 			return c.conflictError(a)
 		}
+	}
+	if c.mayMissSchemaChange(t, table) {
+		return skewError()
 	}
 	return nil
 }

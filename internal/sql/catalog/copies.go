@@ -193,7 +193,7 @@ func (t *Txn) hasWrittenRows() bool {
 func (c *Catalog) checkCopies(t *Txn) error {
 	for i := range t.accesses {
 		a := &t.accesses[i]
-		if a.kind != originalRemoved || !c.isInvalidated(a) {
+		if a.kind != originalRemoved || !(c.isInvalidated(a) || UsesClocks(c)) {
 			continue
 		}
 		if a.original.IsQuery && !t.hasWrittenRows() {

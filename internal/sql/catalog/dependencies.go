@@ -85,8 +85,8 @@ func (c *Catalog) hasConcurrentSchemaChange(t *Txn) bool {
 	if first < 0 {
 		return false
 	}
-	for _, cached := range c.tables {
-		if cached.schemaChangedAt > t.accesses[first].since {
+	for name, cached := range c.tables {
+		if cached.schemaChangedAt > t.accesses[first].since || c.mayMissSchemaChange(t, name) {
 			return true
 		}
 	}

@@ -54,6 +54,8 @@ func TestStateCoversEveryField(t *testing.T) {
 		"watchers": nil,
 		// These only save work.
 		"parsed": nil, "mayHaveInvalidRows": nil, "hasValidatedParents": nil, "hasReplacedKeys": nil,
+		// The model checker needs the timestamp oracle, with which these are not used.
+		"timestamps": nil, "committedBy": nil,
 		// This only gives access to the cluster's state.
 		"validator": nil,
 	}

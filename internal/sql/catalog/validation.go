@@ -154,8 +154,6 @@ func (c *Catalog) relatedTables(t *Txn) (tables, parents []string) {
 // that relates them. As the others have been checked against each other, t has a part in it, so two others
 // suffice to show it. If both only write rows, one of them suffices.
 func (c *Catalog) possibleOrders(t *Txn, tables []string) [][]*Txn {
-	const effectsOfWriter = writesRows | drawsValues | InsertsRows | UpdatesRows | ComputesValues | changesKey |
-		MayChangeKeys | ReferencesRows
 	var schemaChanges, writers []*Txn
 	for _, other := range c.pending {
 		var effects Effects

@@ -92,7 +92,7 @@ func (d *definer) recordRewrite(e *edit) {
 	if !storesRows && !rewrite.RemovesRows() && !rewrite.ReplacesSequence {
 		return
 	}
-	if name := e.source().Name; d.hasStatementSnapshots() && !d.excludesChanges(name) {
+	if name := e.source().Name; d.mayOverwriteChanges(name) {
 		rewrite.HasFoundKeys = true
 		rewrite.FoundKeys = d.writtenKeys(rowsOf(name))
 	}
@@ -129,7 +129,7 @@ func (d *definer) rewriteKind(e *edit) catalog.RewriteKind {
 // uncheckedNewKeys returns the sorted keys to which a rewrite has moved rows, if a concurrent INSERT can take them
 // unnoticed.
 func (d *definer) uncheckedNewKeys(e *edit) (keys []string) {
-	if !e.rewrites || e.before == nil || !d.hasStatementSnapshots() || d.excludesChanges(e.name) {
+	if !e.rewrites || e.before == nil || !d.mayOverwriteChanges(e.name) {
 		return nil
 	}
 	for i := range d.writes {
@@ -157,6 +157,12 @@ func (d *definer) recordChange(table string, change catalog.Change, since uint64
 // excludesChanges reports whether a table lock has kept all changes of a table out since the statement's snapshot.
 func (d *definer) excludesChanges(table string) bool {
 	return d.usesTableLocks() && d.hasStatementSnapshots() && d.Txn.LockOf(table) == engine.Exclusive
+}
+
+// mayOverwriteChanges reports whether the store would let a rewrite of a table overwrite a change that its snapshot
+// lacks. With skewed clocks, a snapshot can lack one that precedes the table lock.
+func (d *definer) mayOverwriteChanges(table string) bool {
+	return d.hasStatementSnapshots() && (!d.excludesChanges(table) || catalog.UsesClocks(d.Catalog))
 }
 
 func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
@@ -208,12 +214,13 @@ func (d *definer) recordEffectsOf(e *edit, keys keyWrites) {
 // noteRow is called with each row that the edit visits, as it was and as it becomes.
 func (d *definer) noteRow(e *edit, old, row types.Row) {
 	source := e.source()
-	isUnchecked := e.rewrites && d.hasStatementSnapshots() && !d.excludesChanges(source.Name)
+	isUnchecked := e.rewrites && d.mayOverwriteChanges(source.Name)
 	if isUnchecked && !e.hasRows {
 		e.ownKeys = d.writtenKeys(rowsOf(source.Name))
 	}
 	// Under two-phase locking, the rows that it has read stay as they are.
-	if isUnchecked && !d.Txn.Options.Locking && !e.isOwnRow(old) {
+	areRowsLocked := d.Txn.Options.Locking && !catalog.UsesClocks(d.Catalog)
+	if isUnchecked && !areRowsLocked && !e.isOwnRow(old) {
 		e.oldRows = append(e.oldRows, slices.Clone(old))
 	}
 	e.hasRows = true

@@ -36,7 +36,7 @@ func hasKey(sorted []string, key string) bool {
 	return isFound
 }
 
-// clusterPreviewer implements catalog.Previewer on a simulated cluster. It sends no message.
+// clusterPreviewer implements catalog.Previewer and catalog.Timestamps on a simulated cluster. It sends no message.
 type clusterPreviewer struct{ cluster *engine.Cluster }
 
 // Preview implements catalog.Previewer. It fails if a crash hides the data.
@@ -51,6 +51,20 @@ func (p clusterPreviewer) Preview(from, to string, txns []uint64) (map[string]st
 // WrittenKeys implements catalog.Previewer.
 func (p clusterPreviewer) WrittenKeys(from, to string, txn uint64) []string {
 	return enginehook.Engine.WrittenKeys(p.cluster, txn, from, to)
+}
+
+// StartTS implements catalog.Timestamps.
+func (p clusterPreviewer) StartTS(txn uint64) uint64 {
+	return enginehook.Engine.StartTS(p.cluster, txn)
+}
+
+// LastTS implements catalog.Timestamps.
+func (p clusterPreviewer) LastTS() uint64 { return p.cluster.LastTS() }
+
+// AreSkewed implements catalog.Timestamps.
+func (p clusterPreviewer) AreSkewed() bool {
+	_, clocks := p.cluster.Clocks()
+	return slices.ContainsFunc(clocks, func(c view.Clock) bool { return c.Offset != clocks[0].Offset })
 }
 
 // WouldRefuse implements catalog.Previewer.

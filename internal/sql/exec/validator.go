@@ -28,6 +28,12 @@ func (r *Executor) setValidator() {
 		env := builtin.Env{Postgres: r.Env.Postgres, IsClient: r.Env.IsClient, Zone: r.Env.Zone}
 		catalog.SetValidator(r.Catalog, &validator{store: store, env: env})
 	}
+	if r.Simulated == nil {
+		return
+	}
+	if source, _ := r.Simulated.Clocks(); source != engine.Oracle {
+		catalog.SetTimestamps(r.Catalog, clusterPreviewer{r.Simulated})
+	}
 }
 
 // tableImage is a table as it would be after some commits.
