@@ -84,6 +84,6 @@ func (c *Catalog) checkSkew(t *Txn) error {
 }
 
 func skewError() error {
-	return view.Errorf(engine.ErrConflict, "a transaction with a later timestamp has changed rows or a schema that "+
-		"this one did not see. CLOCKS shows whether a clock is ahead.")
+	return view.Errorf(engine.ErrConflict,
+		"the snapshot lacks rows or a schema with a later timestamp. CLOCKS shows whether a clock is ahead.")
 }
