@@ -132,8 +132,7 @@ type Txn struct {
 	locks                 []tableLock
 	tablesRead            []string        // see Read
 	sources               map[string]bool // see UsedAsSource
-	rewritten             map[string]bool // see NeedsRowFunctions
-	rowFunctions          []recordedFunction
+	rowFunctions          *rowFunctions   // nil unless it has rewritten rows
 	drawn                 []string        // the counters that it has advanced outside the transaction
 	changedRows           map[string]bool // the rows with foreign keys that it has updated or deleted
 	lockedParents         map[string]bool // see LockedParent
@@ -162,9 +161,7 @@ type access struct {
 	since      uint64        // the catalog clock of the snapshot that it read
 	tablesRead int32         // of a savepoint: how many there were
 	exclusive  int32         // of a savepoint: how many of Catalog.exclusive the transaction had
-	deferrals  *deferrals    // of a savepoint
-	// numRowFunctions is set in a savepoint, to the length that Txn.rowFunctions had.
-	numRowFunctions int32
+	saved      *savedState   // of a savepoint
 
 	// keys is set in an access of the kind rowsReplaced.
 	keys *[]string
@@ -180,6 +177,12 @@ type access struct {
 	original *Original
 	// id is set in an access of the kind tableNamed, and by WroteReplacement.
 	id *TableID
+}
+
+// savedState is the state of a transaction that ROLLBACK TO restores, other than its accesses and its locks.
+type savedState struct {
+	deferrals       deferrals
+	numRowFunctions int
 }
 
 type accessKind uint8
@@ -212,7 +215,6 @@ func (c *Catalog) Begin(t *Txn) {
 	t.lockedParents, t.removed, t.counters, t.hasRolledBackCounters = nil, nil, nil, false
 	t.watchers = nil
 	t.sources = nil
-	t.rewritten = nil
 	t.rowFunctions = nil
 	t.lockedCounters = nil
 	t.hasDrawn = false
@@ -263,16 +265,15 @@ func (c *Catalog) Sees(t *Txn, op *engine.Op) {
 	}
 	switch op.Kind {
 	case engine.OpSavepoint:
-		saved := t.deferrals
-		t.accesses = append(t.accesses, access{kind: savepointMark, name: op.Key, deferrals: &saved, isLocked: !op.NoLock,
-			tablesRead: int32(len(t.tablesRead)), exclusive: c.keepExclusive(t, math.MaxInt32),
-			numRowFunctions: int32(len(t.rowFunctions))})
+		saved := &savedState{deferrals: t.deferrals, numRowFunctions: t.rowFunctions.len()}
+		t.accesses = append(t.accesses, access{kind: savepointMark, name: op.Key, saved: saved, isLocked: !op.NoLock,
+			tablesRead: int32(len(t.tablesRead)), exclusive: c.keepExclusive(t, math.MaxInt32)})
 	case engine.OpRollbackTo:
 		t.ForgetLocks()
 		if i := t.last(savepointMark, op.Key); i >= 0 {
-			t.accesses, t.deferrals = t.accesses[:i+1], *t.accesses[i].deferrals
+			t.accesses, t.deferrals = t.accesses[:i+1], t.accesses[i].saved.deferrals
 			t.tablesRead = t.tablesRead[:t.accesses[i].tablesRead]
-			t.rowFunctions = t.rowFunctions[:t.accesses[i].numRowFunctions]
+			t.rowFunctions.truncate(t.accesses[i].saved.numRowFunctions)
 			c.keepExclusive(t, t.accesses[i].exclusive)
 			t.rollBackCounters(t.accesses[i].isLocked && !c.Shared)
 		}

@@ -30,7 +30,8 @@ type Rewrite struct {
 	// Rows has the rows whose changes the statement would lose. It is empty if locks or the store
 	// exclude those.
 	Rows []types.Row
-	// Functions has what the statement makes of a row. RewritesOf adds those of the later statements.
+	// Functions has what the statement makes of a row, if it or an earlier rewrite has Rows. RewritesOf adds those of
+	// the later statements.
 	Functions []RowFunction
 	// MayMissComputedValue is set by RewritesOf if another transaction has computed a value from the one that it
 	// replaced, as SET v = v + 1 does.

@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/types"
 )
@@ -44,16 +43,39 @@ type recordedFunction struct {
 	isQuery bool
 }
 
+// rowFunctions has the functions of a transaction's statements, in order, on the tables that it has rewritten.
+type rowFunctions struct {
+	tables map[string]bool
+	list   []recordedFunction
+}
+
+// len returns the number of functions. all may be nil.
+func (all *rowFunctions) len() int {
+	if all == nil {
+		return 0
+	}
+	return len(all.list)
+}
+
+// truncate keeps the first n functions. all may be nil.
+func (all *rowFunctions) truncate(n int) {
+	if all != nil {
+		all.list = all.list[:n]
+	}
+}
+
 // noLaterFunctions is the value of Rewrite.laterFunctions if later statements cannot make up for a lost change.
 const noLaterFunctions = -1
 
 // NeedsRowFunctions reports whether t has rewritten rows of a table that others can change unnoticed.
-func NeedsRowFunctions(t *Txn, table string) bool { return t.rewritten != nil && t.rewritten[table] }
+func NeedsRowFunctions(t *Txn, table string) bool {
+	return t.rowFunctions != nil && t.rowFunctions.tables[table]
+}
 
 // AddRowFunction records what a statement of t does with the rows of a table.
 func AddRowFunction(t *Txn, table string, f RowFunction, isQuery bool) {
 	if NeedsRowFunctions(t, table) {
-		t.rowFunctions = append(t.rowFunctions, recordedFunction{f, table, isQuery})
+		t.rowFunctions.list = append(t.rowFunctions.list, recordedFunction{f, table, isQuery})
 	}
 }
 
@@ -70,10 +92,14 @@ func (t *Txn) addRewriteFunctions(r *Rewrite) {
 		AddRowFunction(t, table, f, false)
 	}
 	// An earlier statement may have copied the rows, and its copy would lack the change.
-	if len(r.Rows) > 0 && !IsSource(t, table) {
-		r.laterFunctions = len(t.rowFunctions)
-		lazymap.Set(&t.rewritten, table, true)
+	if len(r.Rows) == 0 || IsSource(t, table) {
+		return
 	}
+	if t.rowFunctions == nil {
+		t.rowFunctions = &rowFunctions{tables: map[string]bool{}}
+	}
+	t.rowFunctions.tables[table] = true
+	r.laterFunctions = t.rowFunctions.len()
 }
 
 // functionsAfter returns the functions of the statements that follow a rewrite by t.
@@ -82,7 +108,7 @@ func (t *Txn) functionsAfter(r *Rewrite) (list []RowFunction) {
 		return nil
 	}
 	mayStoreResults := t.hasWrittenRows()
-	for _, f := range t.rowFunctions[r.laterFunctions:] {
+	for _, f := range t.rowFunctions.list[r.laterFunctions:] {
 		if f.table == r.Table.Name && (mayStoreResults || !f.isQuery) {
 			list = append(list, f.RowFunction)
 		}

@@ -16,7 +16,7 @@ func (c *Catalog) State(t *Txn) string {
 	var b strings.Builder
 	fmt.Fprintln(&b, c.Random, c.hasObjects, t.locks, t.tablesRead, t.drawn, t.deferrals, t.counters)
 	fmt.Fprintln(&b, t.changedRows, t.lockedParents, t.removed, t.hasRolledBackCounters,
-		t.hasForgottenLocks, t.hasDrawn, t.sources, t.lockedCounters, t.rewritten, len(t.rowFunctions))
+		t.hasForgottenLocks, t.hasDrawn, t.sources, t.lockedCounters, t.rowFunctions != nil, t.rowFunctions.len())
 	for _, key := range slices.Sorted(maps.Keys(c.rowIDs)) {
 		fmt.Fprintln(&b, key, *c.rowIDs[key])
 	}
@@ -41,7 +41,7 @@ func (c *Catalog) State(t *Txn) string {
 		fmt.Fprintln(&b, r.keys, r.number)
 	}
 	for _, a := range t.accesses {
-		fmt.Fprintln(&b, a.kind, a.name, a.isLocked, a.tablesRead, a.exclusive, a.deferrals, a.change)
+		fmt.Fprintln(&b, a.kind, a.name, a.isLocked, a.tablesRead, a.exclusive, a.saved, a.change)
 		if a.kind == rowsReplaced {
 			fmt.Fprintln(&b, a.keys)
 		}

@@ -96,7 +96,8 @@ func (d *definer) recordRewrite(e *edit) {
 		rewrite.HasFoundKeys = true
 		rewrite.FoundKeys = d.writtenKeys(rowsOf(name))
 	}
-	if !rewrite.RemovesRows() {
+	needsFunctions := e.oldRows != nil || catalog.NeedsRowFunctions(d.Txn, e.source().Name)
+	if needsFunctions && !rewrite.RemovesRows() {
 		rewrite.Functions = d.rowFunctionsOf(e)
 	}
 	rewrite.OwnKeys = e.ownKeys
