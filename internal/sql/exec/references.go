@@ -246,7 +246,10 @@ func (r *Executor) appendParentTasks(tasks []referenceTask, t *schema.Table) []r
 // appendRemovalTasks appends one copy of task for the deleted rows of its parent, and one for the updated rows.
 func (r *Executor) appendRemovalTasks(tasks []referenceTask, task referenceTask) []referenceTask {
 	task.referenced = task.parent.Referenced(task.fk)
-	if task.referencedIndex(r) == nil {
+	// Most updates keep the referenced values, and need not look for their index.
+	removesKey := func(c rowChange) bool { return c.table == task.parent && c.removesKey(task.referenced) }
+	needsIndex := slices.Contains(task.referenced, -1) || slices.ContainsFunc(r.changes, removesKey)
+	if needsIndex && task.referencedIndex(r) == nil {
 		return tasks
 	}
 	task.removesParent = true
