@@ -38,12 +38,11 @@ var references = scenario{
 		"ALTER TABLE c RENAME p TO r; ALTER TABLE c RENAME q TO p",
 		"ALTER TABLE c ALTER p TYPE INT USING p + 2; DELETE FROM p WHERE id = 1",
 	},
-	// Rows are chosen by their keys, because after a wait a script skips a row whose key has changed.
 	writes: []string{
 		"DELETE FROM p WHERE id = 1",
-		"DELETE FROM p WHERE id = 3",
+		"DELETE FROM p WHERE u = 3",
 		"UPDATE p SET id = 11 WHERE id = 1",
-		"UPDATE p SET u = 11 WHERE id = 1",
+		"UPDATE p SET u = 11 WHERE u = 1",
 		"INSERT INTO c (id, x, p) VALUES (2, 0, 3)",
 		"UPDATE c SET p = 3 WHERE id = 1",
 	},
