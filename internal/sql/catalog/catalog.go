@@ -161,7 +161,8 @@ type access struct {
 	since      uint64        // the catalog clock of the snapshot that it read
 	tablesRead int32         // of a savepoint: how many there were
 	exclusive  int32         // of a savepoint: how many of Catalog.exclusive the transaction had
-	saved      *savedState   // of a savepoint
+	// saved is set in an access of the kind savepointMark.
+	saved *savedState
 
 	// keys is set in an access of the kind rowsReplaced.
 	keys *[]string
