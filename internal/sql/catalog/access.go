@@ -44,7 +44,7 @@ func (c *Catalog) Renew(t *Txn) {
 
 // WroteRows records that t wrote rows of a table, after reading its schema at clock since.
 func (c *Catalog) WroteRows(t *Txn, table *schema.Table, since uint64) {
-	WroteRowsOf(c, t, table, since, InsertsRows|UpdatesRows|ComputesValues)
+	WroteRowsOf(c, t, table, since, InsertsRows|UpdatesRows)
 }
 
 // WroteRowsOf is WroteRows for a statement that knows which of InsertsRows and UpdatesRows apply.

@@ -52,6 +52,8 @@ type Catalog struct {
 	hasValidatedParents bool
 	// hasReplacedKeys is set once a transaction with the effect ReplacesKey has begun to commit.
 	hasReplacedKeys bool
+	// sharesFunctionsUntil is the clock until which HasRecentRewrite holds.
+	sharesFunctionsUntil uint64
 
 	mayHaveInvalidRows bool // see HasOnlyValidRows
 
@@ -111,6 +113,8 @@ type cacheEntry struct {
 	schemaChangedAt uint64
 	// changes has each distinct change of the table that has been committed.
 	changes []committedChange
+	// functions has the latest row functions that committed transactions have shared.
+	functions []committedFunction
 	// committedBy is set only if timestamps come from clocks.
 	committedBy commitTimestamps
 	// owner is the latest table that has been given the name; see lastOwnerOf. formerOwnerDroppedAt is the
@@ -132,7 +136,7 @@ type Txn struct {
 	locks                 []tableLock
 	tablesRead            []string        // see Read
 	sources               map[string]bool // see UsedAsSource
-	rowFunctions          *rowFunctions   // nil unless it has rewritten rows
+	rowFunctions          *rowFunctions   // nil until it has one
 	drawn                 []string        // the counters that it has advanced outside the transaction
 	changedRows           map[string]bool // the rows with foreign keys that it has updated or deleted
 	lockedParents         map[string]bool // see LockedParent
@@ -143,6 +147,7 @@ type Txn struct {
 	counters              []Counter       // one for each access of the kind counterReset
 	lockedCounters        map[string]bool // see AdvancesCounter
 	hasDrawn              bool            // see UsedSequence
+	hasStoppedSharing     bool            // see StopSharingRowFunctions
 	hasRolledBackCounters bool
 	hasForgottenLocks     bool
 	outcomeUnknown        bool // its COMMIT returned without a known outcome
@@ -217,6 +222,7 @@ func (c *Catalog) Begin(t *Txn) {
 	t.watchers = nil
 	t.sources = nil
 	t.rowFunctions = nil
+	t.hasStoppedSharing = false
 	t.lockedCounters = nil
 	t.hasDrawn = false
 }
@@ -420,6 +426,9 @@ func (c *Catalog) End(t *Txn, outcome Outcome) {
 	c.clock++
 	if UsesClocks(c) {
 		c.noteTimestamps(t)
+	}
+	if t.rowFunctions != nil {
+		c.keepRowFunctions(t)
 	}
 	for _, a := range t.accesses {
 		cached := c.tables[a.name]

@@ -36,7 +36,6 @@ const (
 
 	InsertsRows    // INSERT or COPY
 	UpdatesRows    // UPDATE or DELETE
-	ComputesValues // an UPDATE or DELETE may depend on the values that it replaces
 	changesKey     // a connection's UPDATE of the primary key
 	MayChangeKeys  // a statement that writes the table changes a primary key, perhaps that of another table
 	ReferencesRows // the check of a foreign key has found its parents in the table
@@ -59,8 +58,8 @@ const (
 )
 
 // effectsOfWriter has the effects that INSERT, UPDATE and DELETE can have without a schema change.
-const effectsOfWriter = writesRows | drawsValues | InsertsRows | UpdatesRows | ComputesValues | changesKey |
-	MayChangeKeys | ReferencesRows
+const effectsOfWriter = writesRows | drawsValues | InsertsRows | UpdatesRows | changesKey | MayChangeKeys |
+	ReferencesRows
 
 // independentOfData has the effects whose conflicts no validation can excuse.
 const independentOfData = writesRows | writesSchema | claimsTable

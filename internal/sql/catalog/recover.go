@@ -49,7 +49,7 @@ func (c *Catalog) RecoverPreparedWrite(txn uint64, key, value string) {
 		if c.tables[name] == nil {
 			return
 		}
-		change := Change{Effects: writesRows | InsertsRows | UpdatesRows | ComputesValues | MayChangeKeys | drawsValues}
+		change := Change{Effects: writesRows | InsertsRows | UpdatesRows | MayChangeKeys | drawsValues}
 		a = access{kind: rowWrite, name: name, table: c.tables[name].table, change: change}
 	}
 	t := c.recovered(txn)

@@ -33,9 +33,8 @@ type Rewrite struct {
 	// Functions has what the statement makes of a row, if it or an earlier rewrite has Rows. RewritesOf adds those of
 	// the later statements.
 	Functions []RowFunction
-	// MayMissComputedValue is set by RewritesOf if another transaction has computed a value from the one that it
-	// replaced, as SET v = v + 1 does.
-	MayMissComputedValue bool
+	// OthersFunctions is set by RewritesOf to the functions that concurrent writers of the table have shared.
+	OthersFunctions []RowFunction
 	// MayMissMovedRow is set by RewritesOf if another transaction may have given a row a new key.
 	MayMissMovedRow bool
 	// OwnKeys has the sorted keys that the transaction had written before. Rows has its values for those.
@@ -71,6 +70,9 @@ func Rewrote(c *Catalog, t *Txn, r Rewrite, since uint64) {
 		return
 	}
 	t.addRewriteFunctions(&r)
+	if len(r.Rows) > 0 {
+		c.sharesFunctionsUntil = c.clock + MaxSharedRowFunctions
+	}
 	t.accesses = append(t.accesses, access{kind: rowsRewritten, name: name, rewrite: &r, since: since})
 }
 
@@ -98,7 +100,7 @@ func RewritesOf(c *Catalog, t *Txn, table string, earlier []*Txn) (list []Rewrit
 		}
 		if len(r.Rows) > 0 {
 			r.Functions = slices.Concat(r.Functions, t.functionsAfter(&r))
-			r.MayMissComputedValue = othersHave(ComputesValues|RewritesRows, a.since)
+			r.OthersFunctions = c.functionsOfOthers(table, a.since, earlier)
 		}
 		// An old row that has got a new key looks like a new row.
 		r.MayMissMovedRow = othersHave(MayChangeKeys|MovesRows, a.since)

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"conclave/internal/sql/lazymap"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/types"
 )
@@ -18,8 +19,12 @@ import (
 // RowVersions is two versions of one row. An absent one is nil.
 type RowVersions struct {
 	// Table is the schema of both.
-	Table           *schema.Table
-	Read, Committed types.Row
+	Table *schema.Table
+	// Read is the version that a statement has read, and Missed the one that it would have read after a concurrent
+	// transaction.
+	Read, Missed types.Row
+	// MustAgree is set if a write must select both versions or neither, and assign the same values to both.
+	MustAgree bool
 }
 
 // RowFunction is what a statement does with a row of one table.
@@ -43,8 +48,9 @@ type recordedFunction struct {
 	isQuery bool
 }
 
-// rowFunctions has the functions of a transaction's statements, in order, on the tables that it has rewritten.
+// rowFunctions has functions of a transaction's statements, in order.
 type rowFunctions struct {
+	// tables has those that the transaction has rewritten. The list has all later functions on these.
 	tables map[string]bool
 	list   []recordedFunction
 }
@@ -74,9 +80,10 @@ func NeedsRowFunctions(t *Txn, table string) bool {
 
 // AddRowFunction records what a statement of t does with the rows of a table.
 func AddRowFunction(t *Txn, table string, f RowFunction, isQuery bool) {
-	if NeedsRowFunctions(t, table) {
-		t.rowFunctions.list = append(t.rowFunctions.list, recordedFunction{f, table, isQuery})
+	if t.rowFunctions == nil {
+		t.rowFunctions = new(rowFunctions)
 	}
+	t.rowFunctions.list = append(t.rowFunctions.list, recordedFunction{f, table, isQuery})
 }
 
 // addRewriteFunctions records the functions of a rewrite for the earlier rewrites of its table, and lets it find
@@ -84,21 +91,21 @@ func AddRowFunction(t *Txn, table string, f RowFunction, isQuery bool) {
 func (t *Txn) addRewriteFunctions(r *Rewrite) {
 	table := r.Table.Name
 	r.laterFunctions = noLaterFunctions
-	if r.Kind != InPlace {
-		AddRowFunction(t, table, UnknownFunction{}, false)
-		return
-	}
-	for _, f := range r.Functions {
+	if NeedsRowFunctions(t, table) {
+		f := RowFunction(UnknownFunction{})
+		if r.Kind == InPlace {
+			f = r.Functions[0]
+		}
 		AddRowFunction(t, table, f, false)
 	}
 	// An earlier statement may have copied the rows, and its copy would lack the change.
-	if len(r.Rows) == 0 || IsSource(t, table) {
+	if r.Kind != InPlace || len(r.Rows) == 0 || IsSource(t, table) {
 		return
 	}
 	if t.rowFunctions == nil {
-		t.rowFunctions = &rowFunctions{tables: map[string]bool{}}
+		t.rowFunctions = new(rowFunctions)
 	}
-	t.rowFunctions.tables[table] = true
+	lazymap.Set(&t.rowFunctions.tables, table, true)
 	r.laterFunctions = t.rowFunctions.len()
 }
 

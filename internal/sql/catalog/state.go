@@ -16,7 +16,10 @@ func (c *Catalog) State(t *Txn) string {
 	var b strings.Builder
 	fmt.Fprintln(&b, c.Random, c.hasObjects, t.locks, t.tablesRead, t.drawn, t.deferrals, t.counters)
 	fmt.Fprintln(&b, t.changedRows, t.lockedParents, t.removed, t.hasRolledBackCounters,
-		t.hasForgottenLocks, t.hasDrawn, t.sources, t.lockedCounters, t.rowFunctions != nil, t.rowFunctions.len())
+		t.hasForgottenLocks, t.hasDrawn, t.sources, t.lockedCounters)
+	if t.rowFunctions != nil && t.rowFunctions.tables != nil {
+		fmt.Fprintln(&b, t.rowFunctions.tables, t.rowFunctions.len())
+	}
 	for _, key := range slices.Sorted(maps.Keys(c.rowIDs)) {
 		fmt.Fprintln(&b, key, *c.rowIDs[key])
 	}

@@ -29,7 +29,7 @@ func TestStateCoversEveryField(t *testing.T) {
 		"formerOwnerDroppedAt":  func() { c.entry("t").formerOwnerDroppedAt++ },
 		"lockedCounters":        func() { txn.lockedCounters = set },
 		"sources":               func() { txn.sources = set },
-		"rowFunctions":          func() { txn.rowFunctions = new(rowFunctions) },
+		"rowFunctions":          func() { txn.rowFunctions = &rowFunctions{tables: set} },
 		"locks":                 func() { txn.locks = []tableLock{{name: "t"}} },
 		"tablesRead":            func() { txn.tablesRead = []string{"t"} },
 		"drawn":                 func() { txn.drawn = []string{"t"} },
@@ -49,8 +49,8 @@ func TestStateCoversEveryField(t *testing.T) {
 		"clock": nil, "beganAt": nil, "firstDrawAt": nil, "replacements": nil, "ID": nil, "Start": nil,
 		// The cluster's state has the descriptor, and the client's results have the outcome.
 		"table": nil, "outcomeUnknown": nil,
-		// This follows from the statements that have run, and from their reads in the history.
-		"watchers": nil,
+		// These follow from the statements that have run, and from their reads and commits in the history.
+		"watchers": nil, "functions": nil, "sharesFunctionsUntil": nil, "hasStoppedSharing": nil,
 		// These only save work.
 		"parsed": nil, "mayHaveInvalidRows": nil, "hasValidatedParents": nil, "hasReplacedKeys": nil,
 		// The model checker needs the timestamp oracle, with which these are not used.

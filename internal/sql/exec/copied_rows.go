@@ -15,12 +15,12 @@ import (
 // noteScan is called for each scan that a statement opens. It notes those whose values the statement stores, and
 // those of a query under LOCK TABLE, whose values the client may store.
 func (r *Executor) noteScan(n *plan.Scan) {
+	if r.notesFunctionsOf(n.Table.Name) {
+		r.noteScanFunction(n)
+	}
 	st := r.Statement
 	if st == nil || r.isAutocommit() {
 		return
-	}
-	if catalog.NeedsRowFunctions(r.Txn, n.Table.Name) {
-		r.noteScanFunction(n)
 	}
 	if r.isQuery() {
 		if !r.Env.Postgres && catalog.HasUncheckedClaim(r.Txn, n.Table.Name) && r.readsUnlockedRows(n) {

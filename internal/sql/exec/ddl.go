@@ -62,6 +62,8 @@ type edit struct {
 	hasRows bool
 	// oldRows has the rows that the rewrite has read, if another transaction can change them unnoticed.
 	oldRows []types.Row
+	// function is what the rewrite makes of a row. It is nil until rewriteFunction is called.
+	function *rowWrite
 	// changedColumns has the names of the columns in which the rewrite has changed a value.
 	changedColumns []string
 	// nulledColumns has those of them in which it has changed a value to NULL.

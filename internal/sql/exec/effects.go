@@ -96,9 +96,8 @@ func (d *definer) recordRewrite(e *edit) {
 		rewrite.HasFoundKeys = true
 		rewrite.FoundKeys = d.writtenKeys(rowsOf(name))
 	}
-	needsFunctions := e.oldRows != nil || catalog.NeedsRowFunctions(d.Txn, e.source().Name)
-	if needsFunctions && !rewrite.RemovesRows() {
-		rewrite.Functions = d.rowFunctionsOf(e)
+	if d.needsRewriteFunction(e) && !rewrite.RemovesRows() {
+		rewrite.Functions = []catalog.RowFunction{d.rewriteFunction(e)}
 	}
 	rewrite.OwnKeys = e.ownKeys
 	rewrite.NewKeys = d.uncheckedNewKeys(e)
@@ -223,6 +222,9 @@ func (d *definer) noteRow(e *edit, old, row types.Row) {
 	areRowsLocked := d.Txn.Options.Locking && !catalog.UsesClocks(d.Catalog)
 	if isUnchecked && !areRowsLocked && !e.isOwnRow(old) {
 		e.oldRows = append(e.oldRows, slices.Clone(old))
+	}
+	if e.rewrites && d.needsRewriteFunction(e) {
+		d.rewriteFunction(e).record(old, row)
 	}
 	e.hasRows = true
 	// The search for the latest children of a removed parent must not find the row as it was.

@@ -44,7 +44,9 @@ func (r *Executor) openWrite(n *plan.Write) operator {
 		u = new(update)
 	}
 	u.writer, u.isBlind = w, r.isBlind(n.Write)
-	u.isIndependent = n.Kind == parse.Update && n.Source.From.Table != nil && r.ignoresOldValues(n.Write, n.Columns)
+	if r.notesFunctionsOf(n.Table.Name) {
+		u.function = r.noteUpdateFunction(n.Write)
+	}
 	u.input.operator = r.open(n.Input)
 	return u
 }
@@ -112,20 +114,14 @@ func (r *Executor) isBlind(w *bind.Write) bool {
 	return true
 }
 
-// ignoresOldValues reports whether a write of one table reads neither the columns that it assigns, nor a subquery.
-func (r *Executor) ignoresOldValues(w *bind.Write, assigned []int) bool {
-	isRead := func(c int) bool { return r.plan.Unused(bind.Range{Lo: w.Row.Lo + c, Hi: w.Row.Lo + c + 1}) == 0 }
-	return !slices.ContainsFunc(assigned, isRead) && len(r.plan.Subqueries) == 0
-}
-
 // update runs UPDATE and DELETE.
 type update struct {
 	writer
 	input   input
 	isBlind bool
 	change  rowChange // of the current row, while its assignments are evaluated
-
-	isIndependent bool // see rowChange
+	// function is nil unless the statement notes its row functions.
+	function *rowWrite
 }
 
 func (u *update) next(r *Executor) bool {
@@ -140,7 +136,7 @@ func (u *update) next(r *Executor) bool {
 				u.input.consume(r)
 				continue
 			}
-			*c = rowChange{table: t, before: r.save(row), isBlind: u.isBlind, isIndependent: u.isIndependent}
+			*c = rowChange{table: t, before: r.save(row), isBlind: u.isBlind}
 			if u.Kind == parse.Update {
 				c.after = r.save(row)
 				catalog.NotifyWatcher(r.Txn, t, row, u.Columns)
@@ -150,6 +146,9 @@ func (u *update) next(r *Executor) bool {
 			return false
 		}
 		r.addChange(*c, writtenColumns(t, u.Columns))
+		if u.function != nil && u.function.recorded != nil && r.notesRowsOf(t.Name) {
+			u.function.record(c.before, c.after)
+		}
 		u.recordRow(r, c.after)
 		c.table = nil
 		if !u.input.consume(r) {
@@ -371,6 +370,7 @@ func (in *insert) updateConflicting(r *Executor, i *schema.Index, proposed types
 	copy(r.row(in.Row), u.old)
 	copy(r.row(clause.Excluded), proposed)
 	if u.stage == testingRow && clause.Where != nil && !r.eval(clause.Where).IsTrue() && !r.halted {
+		r.noteUpsertFunction(in.Write, i, u.old, nil)
 		*u = upsert{}
 		return
 	}
@@ -383,12 +383,8 @@ func (in *insert) updateConflicting(r *Executor, i *schema.Index, proposed types
 	case r.rowsWritten[t.OwnedKey(&t.Key, u.old)]: // by an element of WITH that SET has read
 		*u = upsert{}
 	default:
-		if catalog.NeedsRowFunctions(r.Txn, t.Name) {
-			r.noteUpsertFunction(in.Write, u.old)
-		}
+		r.noteUpsertFunction(in.Write, i, u.old, u.row)
 		c := rowChange{table: t, before: u.old, after: u.row, isBlind: r.Txn.Options.Pessimistic}
-		insertsValues := in.Source.From != nil && in.Source.From.Values != nil
-		c.isIndependent = insertsValues && r.ignoresOldValues(in.Write, clause.Columns)
 		in.writeRow(r, c, writtenColumns(t, clause.Columns))
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
@@ -490,8 +489,8 @@ func (task *referenceTask) handleChildren(r *Executor) {
 		task.isLocked = false
 		task.values = task.values[:0]
 	}
-	if task.cascaded != nil && catalog.NeedsRowFunctions(r.Txn, task.child.Name) {
-		r.noteUnknownFunction(task.child)
+	if task.cascaded != nil {
+		r.noteActionFunction(task.child, task.fk, task.cascaded)
 	}
 	for _, c := range task.cascaded {
 		r.addChange(c, writtenColumns(task.child, task.fk.Columns))

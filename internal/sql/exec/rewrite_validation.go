@@ -95,7 +95,7 @@ func (check *rewriteCheck) mayMissConversion() bool {
 	return check.MayMissMovedRow && check.hasEffect(catalog.ChangesText)
 }
 
-// losesNoChange reports whether the transaction would make the same of the committed rows as of those that it has read.
+// losesNoChange reports whether the transaction leaves the rows that it has read as a serial order with the others would.
 func (check *rewriteCheck) losesNoChange() bool {
 	// The other keys keep their changes. With LAYOUT COLUMNS they include those of a new column.
 	overwritten := tableImage{table: check.before.table}
@@ -112,39 +112,70 @@ func (check *rewriteCheck) losesNoChange() bool {
 	for _, row := range rows {
 		byKey[check.Table.RowKey(row)] = row
 	}
+	var versions []catalog.RowVersions
 	for _, read := range expected {
 		committed := check.withOwnColumns(byKey[check.Table.RowKey(read)], read)
 		if committed == nil && check.mayMissConversion() {
 			return false
 		}
-		if !check.makesSameRow(read, committed) && !check.isAlreadyRewritten(read, committed) {
-			return false
-		}
+		versions = append(versions, catalog.RowVersions{Table: check.Table, Read: read, Missed: committed})
 	}
-	return true
+	// All rows must agree on the order, or a statement of the others would be applied only in part.
+	rewrite := check.Functions[:min(1, len(check.Functions))]
+	return check.canFollowOthers(versions) || check.canPrecedeOthers(versions, check.Functions) ||
+		check.canPrecedeOthers(versions, rewrite)
 }
 
-// makesSameRow reports whether the rewrite and the later statements make the same of two versions of a row.
+// canFollowOthers reports whether the rewrite and the later statements make the same of both versions of each row.
 // USING NULL, for example, loses no change of its column, and neither does a rewrite that is followed by a DELETE.
-func (check *rewriteCheck) makesSameRow(read, committed types.Row) bool {
-	v := catalog.RowVersions{Table: check.Table, Read: read, Committed: committed}
-	for i := 0; !slices.Equal(v.Read, v.Committed); i++ {
-		if i == len(check.Functions) || !check.Functions[i].Apply(&v) {
-			return false
+func (check *rewriteCheck) canFollowOthers(versions []catalog.RowVersions) bool {
+	for _, v := range versions {
+		for i := 0; !slices.Equal(v.Read, v.Missed); i++ {
+			if i == len(check.Functions) || !check.Functions[i].Apply(&v) {
+				return false
+			}
 		}
 	}
 	return true
 }
 
-// isAlreadyRewritten reports whether other transactions have given a row the values that the rewrite gives it, and
-// would have done so after the rewrite too. If USING v + 1 has read 1, that is so for SET v = 2. SET v = v + 1 leaves
-// the same row, but one of the two increments would be lost.
-func (check *rewriteCheck) isAlreadyRewritten(read, committed types.Row) bool {
-	v := catalog.RowVersions{Table: check.Table, Read: read}
-	if check.MayMissComputedValue || !check.Functions[0].Apply(&v) {
+// canPrecedeOthers reports whether the statements of the others would select the same rows and assign the same values
+// after some functions of this transaction, and would change nothing then. If USING v + 1 has read 1, that is so for
+// SET v = 2, but neither for SET v = v + 1 nor for SET v = 2 WHERE v = 1.
+func (check *rewriteCheck) canPrecedeOthers(versions []catalog.RowVersions, own []catalog.RowFunction) bool {
+	if check.OthersFunctions == nil {
 		return false
 	}
-	return v.Table.Descriptor() == check.Table.Descriptor() && slices.Equal(v.Read, committed)
+	for _, row := range versions {
+		committed := row.Missed
+		rewritten := catalog.RowVersions{Table: check.Table, Read: row.Read, Missed: row.Read}
+		if !applyAll(own, &rewritten) || rewritten.Table.Descriptor() != check.Table.Descriptor() {
+			return false
+		}
+		v := catalog.RowVersions{Table: check.Table, Read: row.Read, Missed: rewritten.Read, MustAgree: true}
+		if !applyAll(check.OthersFunctions, &v) {
+			return false
+		}
+		// INSERT has no function. It stores the same row in either order, once a DELETE has freed the key.
+		if v.Read == nil && v.Missed == nil {
+			v.Read = committed
+			v.Missed = committed
+		}
+		if !slices.Equal(v.Read, committed) || !slices.Equal(v.Missed, rewritten.Read) {
+			return false
+		}
+	}
+	return true
+}
+
+// applyAll applies functions in order, and reports whether their result is known.
+func applyAll(functions []catalog.RowFunction, v *catalog.RowVersions) bool {
+	for _, f := range functions {
+		if !f.Apply(v) {
+			return false
+		}
+	}
+	return true
 }
 
 // admitsMissedRows reports whether each row that was written with the old schema ends up as an INSERT would store it

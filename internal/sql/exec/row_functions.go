@@ -5,8 +5,6 @@ import (
 
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/catalog"
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/plan"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/types"
 )
@@ -17,62 +15,146 @@ import (
 // rowRead is the catalog.RowFunction of a scan.
 type rowRead struct {
 	filter *predicate
-	// columns has those whose values the statement uses.
-	columns []int
+	// unused is the bit set of the columns whose values the statement does not use.
+	unused uint64
 }
 
 // Apply implements catalog.RowFunction.
 func (f *rowRead) Apply(v *catalog.RowVersions) bool {
-	arrangeColumns(v, f.filter.table)
-	if v.Read != nil && v.Committed != nil && !differIn(f.columns, v.Read, v.Committed) {
+	t := f.filter.table
+	arrangeColumns(v, t)
+	if v.Read != nil && v.Missed != nil && !differIn(columnsExcept(t, f.unused), v.Read, v.Missed) {
 		return true
 	}
 	matches := func(row types.Row) bool { return row != nil && f.filter.Matches(row) }
-	return !matches(v.Read) && !matches(v.Committed)
+	return !matches(v.Read) && !matches(v.Missed)
 }
 
-// rowWrite is the catalog.RowFunction of an UPDATE, a DELETE or a rewrite whose expressions depend only on the row.
+// rowWrite is the catalog.RowFunction of an UPDATE, a DELETE, a referential action or a rewrite.
 type rowWrite struct {
 	filter *predicate
 	// key is the key of the only row that ON CONFLICT DO UPDATE concerns, or "".
 	key string
-	// result is the schema of the new row, and values has an expression for each of its columns. A nil expression
-	// gives NULL.
-	result  *schema.Table
+	// result is the schema of the new row.
+	result *schema.Table
+	// values has an expression for each of the columns.
+	columns []int
 	values  []*bind.Expr
 	deletes bool
+	// returned has the columns that RETURNING reads, and returnsRows is set if the statement has that clause.
+	returned    []int
+	returnsRows bool
+	// recorded is nil if the filter and the values are all that the statement does.
+	recorded *recordedResults
+}
+
+// recordedResults stands for the parts of a statement that cannot be evaluated again, such as a join, a correlated
+// subquery or nextval. They give the same results for any version of a row that has the same values in their inputs.
+// The other rows that they read have functions of their own.
+type recordedResults struct {
+	// inputs has the columns that those parts read, and outputs the columns that they assign.
+	inputs, outputs []int
+	// rows has what the statement has made of each row that it has changed, by the key of the old row.
+	rows map[string]types.Row
+	// isNeeded is unset as long as the statement may turn out to have no such part.
+	isNeeded bool
+}
+
+// mayNeedResults makes record keep the results of the statement.
+func (f *rowWrite) mayNeedResults() {
+	if f.recorded == nil {
+		f.recorded = &recordedResults{rows: map[string]types.Row{}}
+	}
+}
+
+// recordResults notes a part of the statement that cannot be evaluated again, and the columns that it reads.
+func (f *rowWrite) recordResults(inputs ...int) {
+	f.mayNeedResults()
+	f.recorded.isNeeded = true
+	f.recorded.inputs = append(f.recorded.inputs, inputs...)
+}
+
+// record notes the result of the statement for a row. after is nil if the row is deleted.
+func (f *rowWrite) record(before, after types.Row) {
+	if f.recorded != nil {
+		f.recorded.rows[f.filter.table.RowKey(before)] = slices.Clone(after)
+	}
+}
+
+// rowResult is what a rowWrite makes of one version of a row.
+type rowResult struct {
+	// row is nil if the version is absent afterwards.
+	row types.Row
+	// isSelected is set if the statement updates or deletes the version.
+	isSelected bool
 }
 
 // Apply implements catalog.RowFunction.
 func (f *rowWrite) Apply(v *catalog.RowVersions) bool {
 	arrangeColumns(v, f.filter.table)
-	read, isReadKnown := f.applyTo(v.Read)
-	committed, isCommittedKnown := f.applyTo(v.Committed)
-	*v = catalog.RowVersions{Table: f.result, Read: read, Committed: committed}
-	return isReadKnown && isCommittedKnown
+	read, isReadKnown := f.applyTo(v.Read, v.Read)
+	missed, isMissedKnown := f.applyTo(v.Missed, v.Read)
+	if !isReadKnown || !isMissedKnown {
+		return false
+	}
+	if (v.MustAgree || f.returnsRows) && !f.agree(v, read, missed) {
+		return false
+	}
+	v.Table = f.result
+	v.Read = read.row
+	v.Missed = missed.row
+	return true
 }
 
-// applyTo returns what the statement makes of a row. It reports false if an expression fails.
-func (f *rowWrite) applyTo(old types.Row) (row types.Row, isKnown bool) {
-	if old == nil || (f.key != "" && f.key != f.result.RowKey(old)) {
-		return old, true
+// agree reports whether the statement selects both versions or neither, and returns the same values for both. With
+// v.MustAgree it must also assign the same values.
+func (f *rowWrite) agree(v *catalog.RowVersions, read, missed rowResult) bool {
+	if !read.isSelected || !missed.isSelected {
+		return read.isSelected == missed.isSelected
+	}
+	if f.deletes {
+		return !differIn(f.returned, v.Read, v.Missed)
+	}
+	if v.MustAgree && differIn(f.columns, read.row, missed.row) {
+		return false
+	}
+	return !differIn(f.returned, read.row, missed.row)
+}
+
+// applyTo returns what the statement makes of a version of a row, of which it has read the version read. It reports
+// false if an expression fails, or if the recorded results do not tell.
+func (f *rowWrite) applyTo(old, read types.Row) (result rowResult, isKnown bool) {
+	t := f.filter.table
+	unchanged := rowResult{row: old}
+	if old == nil || (f.key != "" && f.key != t.RowKey(old)) {
+		return unchanged, true
 	}
 	m := matchers.Get().(*matcher)
 	defer matchers.Put(m)
 	r := m.load(f.filter, old)
 	if !r.allTrue(f.filter.terms) {
-		return old, !r.halted
+		return unchanged, !r.halted
+	}
+	row := make(types.Row, len(f.result.Columns))
+	copy(row, old)
+	if f.recorded != nil {
+		if read == nil || differIn(f.recorded.inputs, read, old) {
+			return unchanged, false
+		}
+		recorded, isSelected := f.recorded.rows[t.RowKey(read)]
+		if !isSelected {
+			// If the filter has rejected the row, the other conditions have not been tested.
+			return unchanged, f.filter.Matches(read)
+		}
+		copyColumns(row, f.recorded.outputs, recorded, f.recorded.outputs)
 	}
 	if f.deletes {
-		return nil, true
+		return rowResult{isSelected: true}, true
 	}
-	row = make(types.Row, len(f.values))
-	for c, e := range f.values {
-		if e != nil {
-			row[c] = r.eval(e)
-		}
+	for i, c := range f.columns {
+		row[c] = r.eval(f.values[i])
 	}
-	return row, !r.halted
+	return rowResult{row: row, isSelected: true}, !r.halted
 }
 
 // arrangeColumns gives both versions the columns of t, which may have gained some without a rewrite.
@@ -89,121 +171,7 @@ func arrangeColumns(v *catalog.RowVersions, t *schema.Table) {
 		}
 		return row
 	}
-	*v = catalog.RowVersions{Table: t, Read: arrange(v.Read), Committed: arrange(v.Committed)}
-}
-
-func slotExpr(slot int) *bind.Expr { return &bind.Expr{Op: bind.Slot, Slot: slot} }
-
-// rowFunctionsOf returns what a rewrite makes of a row.
-func (d *definer) rowFunctionsOf(e *edit) []catalog.RowFunction {
-	source := e.source()
-	rules, err := bind.RulesOf(e.after, d.Env.Postgres)
-	if err != nil {
-		return []catalog.RowFunction{catalog.UnknownFunction{}}
-	}
-	relation := &bind.Relation{Table: source, Range: bind.Range{Hi: len(source.Columns)}}
-	f := &rowWrite{filter: d.newPredicate(relation, nil), result: e.after, values: make([]*bind.Expr, len(e.after.Columns))}
-	hasUnknownValues := e.relabeled != nil
-	for c := range e.after.Columns {
-		col := &e.after.Columns[c]
-		conversion := e.converted[col.Name]
-		switch {
-		case conversion != nil && needsRun(conversion):
-			return []catalog.RowFunction{catalog.UnknownFunction{}}
-		case conversion != nil:
-			f.values[c] = conversion
-		case e.sourceOf(col) >= 0:
-			f.values[c] = slotExpr(e.sourceOf(col))
-		case col.Sequence != nil || (rules.Defaults[c] != nil && needsRun(rules.Defaults[c])):
-			hasUnknownValues = true
-		default:
-			f.values[c] = rules.Defaults[c]
-		}
-	}
-	// The function still shows whether the versions become equal, but later statements would get wrong values.
-	if hasUnknownValues {
-		return []catalog.RowFunction{f, catalog.UnknownFunction{}}
-	}
-	return []catalog.RowFunction{f}
-}
-
-// notedFunction is a function that the statement records if it succeeds.
-type notedFunction struct {
-	catalog.RowFunction
-	table string
-	// scan is nil unless the function is that of a scan.
-	scan *plan.Scan
-}
-
-// noteScanFunction notes what the statement does with the rows of a scan.
-func (r *Executor) noteScanFunction(n *plan.Scan) {
-	if slices.ContainsFunc(r.rowFunctions, func(f notedFunction) bool { return f.scan == n }) {
-		return
-	}
-	noted := notedFunction{RowFunction: r.scanFunction(n), table: n.Table.Name, scan: n}
-	r.rowFunctions = append(r.rowFunctions, noted)
-}
-
-func (r *Executor) scanFunction(n *plan.Scan) catalog.RowFunction {
-	kind := r.Statement.Kind
-	isTarget := (kind == parse.Update || kind == parse.Delete) && n.Table.Name == r.target
-	if isTarget {
-		w := r.plan.Query.From.Write
-		if f := r.writeFunction(w, w.Source.Where, w.Columns, w.Set); f != nil && w.Source.From == n.Relation {
-			f.deletes = kind == parse.Delete
-			return f
-		}
-	}
-	// Any other write has an unknown result, so all columns of its rows count as used.
-	unused := uint64(0)
-	if !isTarget && r.plan.Effects == nil {
-		unused = r.plan.Unused(n.Range)
-	}
-	return &rowRead{filter: r.predicateOnRow(n.Relation, n.Filter), columns: columnsExcept(n.Table, unused)}
-}
-
-// writeFunction returns the function that assigns values to some columns if a condition holds, which may be nil. It
-// returns nil if the statement's result may depend on more than the row, or if the statement returns the row.
-func (r *Executor) writeFunction(w *bind.Write, where *bind.Expr, columns []int, values []*bind.Expr) *rowWrite {
-	var terms []*bind.Expr
-	if where != nil {
-		terms = []*bind.Expr{where}
-	}
-	all := slices.Concat(terms, values)
-	if w.Returns || r.plan.Effects != nil || slices.ContainsFunc(all, needsRun) {
-		return nil
-	}
-	f := &rowWrite{filter: r.newPredicate(&bind.Relation{Table: w.Table, Range: w.Row}, all), result: w.Table}
-	f.filter.terms = terms
-	for c := range w.Table.Columns {
-		value := slotExpr(w.Row.Lo + c)
-		if i := slices.Index(columns, c); i >= 0 {
-			value = values[i]
-		}
-		f.values = append(f.values, value)
-	}
-	return f
-}
-
-// noteUpsertFunction notes what ON CONFLICT DO UPDATE does with a row. The slots have the proposed row.
-func (r *Executor) noteUpsertFunction(w *bind.Write, old types.Row) {
-	f := r.writeFunction(w, w.Conflict.Where, w.Conflict.Columns, w.Conflict.Set)
-	if f == nil {
-		r.noteUnknownFunction(w.Table)
-		return
-	}
-	f.key = w.Table.RowKey(old)
-	r.rowFunctions = append(r.rowFunctions, notedFunction{RowFunction: f, table: w.Table.Name})
-}
-
-// noteUnknownFunction notes that the statement changes rows of a table in a way that cannot be repeated.
-func (r *Executor) noteUnknownFunction(t *schema.Table) {
-	r.rowFunctions = append(r.rowFunctions, notedFunction{RowFunction: catalog.UnknownFunction{}, table: t.Name})
-}
-
-// recordRowFunctions reports the functions of a statement that has succeeded.
-func (r *Executor) recordRowFunctions() {
-	for _, f := range r.rowFunctions {
-		catalog.AddRowFunction(r.Txn, f.table, f.RowFunction, r.isQuery())
-	}
+	v.Read = arrange(v.Read)
+	v.Missed = arrange(v.Missed)
+	v.Table = t
 }

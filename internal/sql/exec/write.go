@@ -37,7 +37,9 @@ type writeState struct {
 	checkedKeys []*schema.ForeignKey
 	// rowEffects says whether the statement inserts, and whether it updates or deletes, rows of any table.
 	rowEffects catalog.Effects
-	// rowFunctions has what the statement does with rows that its transaction has rewritten.
+	// sharesFunctions is set if a rewrite by another transaction may need the statement's row functions.
+	sharesFunctions bool
+	// rowFunctions has what the statement does with rows, as far as a rewrite may need that.
 	rowFunctions []notedFunction
 }
 
@@ -63,8 +65,6 @@ type rowChange struct {
 	n             int  // the number of the row in an imported file
 	isBlind       bool // the row can be overwritten without a check of its current value
 	isFresh       bool // its keys are known to be unused
-	// isIndependent is set in an update that does not depend on the values that it replaces.
-	isIndependent bool
 	// wasParent is set in a deferred check that the removal of a parent has caused.
 	wasParent bool
 }
@@ -108,13 +108,10 @@ func (r *Executor) addChange(c rowChange, columns []int) {
 	if !slices.Contains(r.tables, t) {
 		r.tables = append(r.tables, t)
 	}
-	switch {
-	case c.before == nil:
+	if c.before == nil {
 		r.rowEffects |= catalog.InsertsRows
-	case c.isIndependent:
+	} else {
 		r.rowEffects |= catalog.UpdatesRows
-	default:
-		r.rowEffects |= catalog.UpdatesRows | catalog.ComputesValues
 	}
 	hasLaterChecks := t.ForeignKeys != nil || t.Children != nil || hasDeferrableIndex(t)
 	mayNeedGuardLock := r.Env.Postgres && c.before != nil && !c.isBlind // see guardRemovedKeys
