@@ -54,6 +54,8 @@ type Catalog struct {
 	hasReplacedKeys bool
 	// sharesFunctionsUntil is the clock until which HasRecentRewrite holds.
 	sharesFunctionsUntil uint64
+	// functions has the row functions that committed transactions have shared with recent rewrites.
+	functions []committedFunction
 
 	mayHaveInvalidRows bool // see HasOnlyValidRows
 
@@ -113,8 +115,6 @@ type cacheEntry struct {
 	schemaChangedAt uint64
 	// changes has each distinct change of the table that has been committed.
 	changes []committedChange
-	// functions has the latest row functions that committed transactions have shared.
-	functions []committedFunction
 	// committedBy is set only if timestamps come from clocks.
 	committedBy commitTimestamps
 	// owner is the latest table that has been given the name; see lastOwnerOf. formerOwnerDroppedAt is the
@@ -423,12 +423,10 @@ func (c *Catalog) End(t *Txn, outcome Outcome) {
 	if outcome == Aborted {
 		return
 	}
+	c.keepRowFunctions(t)
 	c.clock++
 	if UsesClocks(c) {
 		c.noteTimestamps(t)
-	}
-	if t.rowFunctions != nil {
-		c.keepRowFunctions(t)
 	}
 	for _, a := range t.accesses {
 		cached := c.tables[a.name]

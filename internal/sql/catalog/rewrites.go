@@ -70,9 +70,6 @@ func Rewrote(c *Catalog, t *Txn, r Rewrite, since uint64) {
 		return
 	}
 	t.addRewriteFunctions(&r)
-	if len(r.Rows) > 0 {
-		c.sharesFunctionsUntil = c.clock + MaxSharedRowFunctions
-	}
 	t.accesses = append(t.accesses, access{kind: rowsRewritten, name: name, rewrite: &r, since: since})
 }
 

@@ -13,68 +13,76 @@ import "slices"
 // their row functions through the catalog. The list need not be complete, because the validation also checks that the
 // functions lead to the committed rows.
 
-// MaxSharedRowFunctions limits the functions that the catalog keeps for a table, and the rows that each has recorded.
-const MaxSharedRowFunctions = 100
+// sharingCommits is the number of commits for which a rewrite counts as recent. The catalog does not learn of a
+// ROLLBACK, so it cannot keep functions for as long as the rewrite is open.
+const sharingCommits = 1000
 
 // committedFunction is a function of a committed transaction, with the catalog clock at its commit.
 type committedFunction struct {
-	RowFunction
+	recordedFunction
 	at uint64
 }
 
-// CanShareRowFunctions reports whether the functions of t's next statement can be of use to others.
-func CanShareRowFunctions(t *Txn) bool {
-	return !t.hasStoppedSharing && t.rowFunctions.len() < MaxSharedRowFunctions
-}
-
-// StopSharingRowFunctions records that a statement of t has no function, although later writes may depend on it.
-func StopSharingRowFunctions(t *Txn) { t.hasStoppedSharing = true }
+// BeginRewrite is called before a statement that may rewrite rows which others can change unnoticed.
+func BeginRewrite(c *Catalog) { c.sharesFunctionsUntil = c.clock + sharingCommits }
 
 // HasRecentRewrite reports whether a transaction that needs the functions of others may still be open.
 func HasRecentRewrite(c *Catalog) bool { return c.clock < c.sharesFunctionsUntil }
 
-// eachSharedFunction visits the functions of t up to that of its last write. Later queries have changed nothing.
-func (t *Txn) eachSharedFunction(visit func(recordedFunction)) {
+// CanShareRowFunctions reports whether the functions of t's next statement can be of use to others.
+func CanShareRowFunctions(t *Txn) bool { return !t.hasStoppedSharing }
+
+// StopSharingRowFunctions records that a statement of t has no function, although later writes may depend on it.
+func StopSharingRowFunctions(t *Txn) { t.hasStoppedSharing = true }
+
+// sharedFunctions returns the functions of t up to that of its last write. Later queries have changed nothing. Those
+// on a table that t has rewritten are incomplete, because they lack the rewrite.
+func (t *Txn) sharedFunctions() (list []recordedFunction) {
 	n := t.rowFunctions.len()
 	for n > 0 && t.rowFunctions.list[n-1].isQuery {
 		n--
 	}
 	for i := range n {
-		visit(t.rowFunctions.list[i])
+		if f := t.rowFunctions.list[i]; !NeedsRowFunctions(t, f.table) {
+			list = append(list, f)
+		}
 	}
+	return list
 }
 
-// keepRowFunctions is called when t has committed.
+// keepRowFunctions is called when t has committed, before the clock advances.
 func (c *Catalog) keepRowFunctions(t *Txn) {
-	t.eachSharedFunction(func(f recordedFunction) {
-		cached := c.tables[f.table]
-		// The functions of a rewrite can be as large as its table.
-		if cached == nil || NeedsRowFunctions(t, f.table) {
-			return
-		}
-		if len(cached.functions) == MaxSharedRowFunctions {
-			cached.functions = slices.Delete(cached.functions, 0, 1)
-		}
-		cached.functions = append(cached.functions, committedFunction{f.RowFunction, c.clock})
-	})
+	if !HasRecentRewrite(c) {
+		c.functions = nil
+		return
+	}
+	for _, f := range t.sharedFunctions() {
+		c.functions = append(c.functions, committedFunction{f, c.clock + 1})
+	}
+	// A series of rewrites keeps one of them recent.
+	for len(c.functions) > 0 && c.functions[0].at+sharingCommits <= c.clock {
+		c.functions = c.functions[1:]
+	}
 }
 
 // functionsOfOthers returns the functions on a table of the transactions that have committed after the clock since,
 // and of some pending ones that commit next.
 func (c *Catalog) functionsOfOthers(table string, since uint64, earlier []*Txn) (list []RowFunction) {
-	for _, f := range c.entry(table).functions {
+	var all []recordedFunction
+	for _, f := range c.functions {
 		if f.at > since {
-			list = append(list, f.RowFunction)
+			all = append(all, f.recordedFunction)
 		}
 	}
 	isUndecided := func(t *Txn) bool { return c.Store.Outcome(t.ID) != Committed }
 	committed := slices.DeleteFunc(slices.Clone(c.pending), isUndecided)
 	for _, t := range slices.Concat(committed, earlier) {
-		t.eachSharedFunction(func(f recordedFunction) {
-			if f.table == table && !NeedsRowFunctions(t, table) {
-				list = append(list, f.RowFunction)
-			}
-		})
+		all = append(all, t.sharedFunctions()...)
+	}
+	for _, f := range all {
+		if f.table == table {
+			list = append(list, f.RowFunction)
+		}
 	}
 	return list
 }

@@ -159,6 +159,9 @@ func define(r *Executor) {
 		deferrer{r}.setConstraints()
 		return
 	}
+	if r.Statement.Kind == parse.AlterTable && r.hasStatementSnapshots() && !r.usesTableLocks() {
+		catalog.BeginRewrite(r.Catalog)
+	}
 	r.ddl = &definer{Executor: r}
 	r.ddl.define()
 }

@@ -148,12 +148,9 @@ func (check *rewriteCheck) canPrecedeOthers(versions []catalog.RowVersions, own 
 	}
 	for _, row := range versions {
 		committed := row.Missed
-		rewritten := catalog.RowVersions{Table: check.Table, Read: row.Read, Missed: row.Read}
-		if !applyAll(own, &rewritten) || rewritten.Table.Descriptor() != check.Table.Descriptor() {
-			return false
-		}
-		v := catalog.RowVersions{Table: check.Table, Read: row.Read, Missed: rewritten.Read, MustAgree: true}
-		if !applyAll(check.OthersFunctions, &v) {
+		rewritten, isKnown := check.rewriteInOldSchema(row.Read, own)
+		v := catalog.RowVersions{Table: check.Table, Read: row.Read, Missed: rewritten, MustAgree: true}
+		if !isKnown || !applyAll(check.OthersFunctions, &v) {
 			return false
 		}
 		// INSERT has no function. It stores the same row in either order, once a DELETE has freed the key.
@@ -161,11 +158,40 @@ func (check *rewriteCheck) canPrecedeOthers(versions []catalog.RowVersions, own 
 			v.Read = committed
 			v.Missed = committed
 		}
-		if !slices.Equal(v.Read, committed) || !slices.Equal(v.Missed, rewritten.Read) {
+		if !slices.Equal(v.Read, committed) || !slices.Equal(v.Missed, rewritten) {
 			return false
 		}
 	}
 	return true
+}
+
+// rewriteInOldSchema returns what some functions make of a row, with the columns and types for which the statements of
+// the others were bound. It reports false if those types cannot hold the values.
+func (check *rewriteCheck) rewriteInOldSchema(read types.Row, own []catalog.RowFunction) (row types.Row, isKnown bool) {
+	v := catalog.RowVersions{Table: check.Table, Read: read, Missed: read}
+	if !applyAll(own, &v) {
+		return nil, false
+	}
+	if v.Read == nil {
+		return nil, true
+	}
+	row = make(types.Row, len(check.Table.Columns))
+	for c := range row {
+		col := &check.Table.Columns[c]
+		at := v.Table.Column(col.Name)
+		if at < 0 {
+			continue
+		}
+		if types.CoercionOf(v.Table.Columns[at].Decl, col.Decl) == types.Never {
+			return nil, false
+		}
+		value, err := types.Cast(v.Read[at], col.Decl, true, check.exec.Env.Zone)
+		if err != nil || (value != v.Read[at] && !hasSameText(value, v.Read[at])) {
+			return nil, false
+		}
+		row[c] = value
+	}
+	return row, true
 }
 
 // applyAll applies functions in order, and reports whether their result is known.

@@ -86,9 +86,12 @@ func (r *Executor) notesFunctionsOf(table string) bool {
 	return r.sharesFunctions || catalog.NeedsRowFunctions(r.Txn, table)
 }
 
-// notesRowsOf is notesFunctionsOf for data that is kept for each row. A large statement stops sharing its functions.
+// maxSharedWrites limits a statement that keeps data for each row, although no rewrite has begun.
+const maxSharedWrites = 1000
+
+// notesRowsOf is notesFunctionsOf for data that is kept for each row.
 func (r *Executor) notesRowsOf(table string) bool {
-	if r.sharesFunctions && len(r.writes)+len(r.rowFunctions) >= catalog.MaxSharedRowFunctions {
+	if len(r.writes)+len(r.rowFunctions) >= maxSharedWrites && !catalog.HasRecentRewrite(r.Catalog) {
 		r.sharesFunctions = false
 	}
 	return r.notesFunctionsOf(table)
