@@ -23,7 +23,7 @@ type RowVersions struct {
 	// Read is the version that a statement has read, and Missed the one that it would have read after a concurrent
 	// transaction.
 	Read, Missed types.Row
-	// MustAgree is set if a write must select both versions or neither, and assign the same values to both.
+	// MustAgree is set if a write must select both versions or neither, because its client has got the count.
 	MustAgree bool
 }
 

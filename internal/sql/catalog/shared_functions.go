@@ -2,8 +2,8 @@ package catalog
 
 import "slices"
 
-// A rewrite also loses no change if the other transaction would have stored the same values after it, and those are
-// the values that the rewrite stores:
+// A rewrite also loses no change if the other transaction would have got the same replies after it, and would have
+// left the rows as the rewrite stores them:
 //
 //	                    row that was read    row after ALTER v TYPE INT USING v + 1
 //	                    v = 1                v = 2

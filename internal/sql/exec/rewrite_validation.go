@@ -139,18 +139,23 @@ func (check *rewriteCheck) canFollowOthers(versions []catalog.RowVersions) bool 
 	return true
 }
 
-// canPrecedeOthers reports whether the statements of the others would select the same rows and assign the same values
-// after some functions of this transaction, and would change nothing then. If USING v + 1 has read 1, that is so for
-// SET v = 2, but neither for SET v = v + 1 nor for SET v = 2 WHERE v = 1.
+// canPrecedeOthers reports whether the statements of the others would select and return the same rows after some
+// functions of this transaction, and would change nothing then. If USING v + 1 has read 1, that is so for SET v = 2,
+// but neither for SET v = v + 1 nor for SET v = 2 WHERE v = 1.
 func (check *rewriteCheck) canPrecedeOthers(versions []catalog.RowVersions, own []catalog.RowFunction) bool {
 	if check.OthersFunctions == nil {
 		return false
 	}
+	// The statements may be invalid under another schema, so the rewrite must then keep the values that they have stored.
+	changesSchema := check.after.table == nil || check.after.table.Descriptor() != check.Table.Descriptor()
 	for _, row := range versions {
 		committed := row.Missed
 		rewritten, isKnown := check.rewriteInOldSchema(row.Read, own)
 		v := catalog.RowVersions{Table: check.Table, Read: row.Read, Missed: rewritten, MustAgree: true}
 		if !isKnown || !applyAll(check.OthersFunctions, &v) {
+			return false
+		}
+		if changesSchema && !keepsChanges(row, rewritten) {
 			return false
 		}
 		// INSERT has no function. It stores the same row in either order, once a DELETE has freed the key.
@@ -159,6 +164,22 @@ func (check *rewriteCheck) canPrecedeOthers(versions []catalog.RowVersions, own 
 			v.Missed = committed
 		}
 		if !slices.Equal(v.Read, committed) || !slices.Equal(v.Missed, rewritten) {
+			return false
+		}
+	}
+	return true
+}
+
+// keepsChanges reports whether a row has each value in which the missed version differs from the one that was read.
+func keepsChanges(v catalog.RowVersions, row types.Row) bool {
+	if slices.Equal(v.Read, v.Missed) {
+		return true
+	}
+	if v.Missed == nil || row == nil {
+		return v.Missed == nil && row == nil
+	}
+	for c, value := range v.Missed {
+		if value != v.Read[c] && value != row[c] {
 			return false
 		}
 	}

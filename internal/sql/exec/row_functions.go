@@ -106,17 +106,13 @@ func (f *rowWrite) Apply(v *catalog.RowVersions) bool {
 	return true
 }
 
-// agree reports whether the statement selects both versions or neither, and returns the same values for both. With
-// v.MustAgree it must also assign the same values.
+// agree reports whether the statement selects both versions or neither, and returns the same values for both.
 func (f *rowWrite) agree(v *catalog.RowVersions, read, missed rowResult) bool {
 	if !read.isSelected || !missed.isSelected {
 		return read.isSelected == missed.isSelected
 	}
 	if f.deletes {
 		return !differIn(f.returned, v.Read, v.Missed)
-	}
-	if v.MustAgree && differIn(f.columns, read.row, missed.row) {
-		return false
 	}
 	return !differIn(f.returned, read.row, missed.row)
 }
