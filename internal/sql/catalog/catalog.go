@@ -136,7 +136,7 @@ type Txn struct {
 	locks                 []tableLock
 	tablesRead            []string        // see Read
 	sources               map[string]bool // see UsedAsSource
-	rowFunctions          *rowFunctions   // nil until it has one
+	rowFunctions          *rowFunctions   // nil until it is needed
 	drawn                 []string        // the counters that it has advanced outside the transaction
 	changedRows           map[string]bool // the rows with foreign keys that it has updated or deleted
 	lockedParents         map[string]bool // see LockedParent
@@ -147,7 +147,6 @@ type Txn struct {
 	counters              []Counter       // one for each access of the kind counterReset
 	lockedCounters        map[string]bool // see AdvancesCounter
 	hasDrawn              bool            // see UsedSequence
-	hasStoppedSharing     bool            // see StopSharingRowFunctions
 	hasRolledBackCounters bool
 	hasForgottenLocks     bool
 	outcomeUnknown        bool // its COMMIT returned without a known outcome
@@ -222,7 +221,6 @@ func (c *Catalog) Begin(t *Txn) {
 	t.watchers = nil
 	t.sources = nil
 	t.rowFunctions = nil
-	t.hasStoppedSharing = false
 	t.lockedCounters = nil
 	t.hasDrawn = false
 }

@@ -53,6 +53,15 @@ type rowFunctions struct {
 	// tables has those that the transaction has rewritten. The list has all later functions on these.
 	tables map[string]bool
 	list   []recordedFunction
+	// queried has the columns that queries without a function have used.
+	queried []queriedColumns
+}
+
+func (t *Txn) ensureRowFunctions() *rowFunctions {
+	if t.rowFunctions == nil {
+		t.rowFunctions = new(rowFunctions)
+	}
+	return t.rowFunctions
 }
 
 // len returns the number of functions. all may be nil.
@@ -80,10 +89,8 @@ func NeedsRowFunctions(t *Txn, table string) bool {
 
 // AddRowFunction records what a statement of t does with the rows of a table.
 func AddRowFunction(t *Txn, table string, f RowFunction, isQuery bool) {
-	if t.rowFunctions == nil {
-		t.rowFunctions = new(rowFunctions)
-	}
-	t.rowFunctions.list = append(t.rowFunctions.list, recordedFunction{f, table, isQuery})
+	all := t.ensureRowFunctions()
+	all.list = append(all.list, recordedFunction{f, table, isQuery})
 }
 
 // addRewriteFunctions records the functions of a rewrite for the earlier rewrites of its table, and lets it find
@@ -102,10 +109,7 @@ func (t *Txn) addRewriteFunctions(r *Rewrite) {
 	if r.Kind != InPlace || len(r.Rows) == 0 || IsSource(t, table) {
 		return
 	}
-	if t.rowFunctions == nil {
-		t.rowFunctions = new(rowFunctions)
-	}
-	lazymap.Set(&t.rowFunctions.tables, table, true)
+	lazymap.Set(&t.ensureRowFunctions().tables, table, true)
 	r.laterFunctions = t.rowFunctions.len()
 }
 

@@ -29,11 +29,32 @@ func BeginRewrite(c *Catalog) { c.sharesFunctionsUntil = c.clock + sharingCommit
 // HasRecentRewrite reports whether a transaction that needs the functions of others may still be open.
 func HasRecentRewrite(c *Catalog) bool { return c.clock < c.sharesFunctionsUntil }
 
-// CanShareRowFunctions reports whether the functions of t's next statement can be of use to others.
-func CanShareRowFunctions(t *Txn) bool { return !t.hasStoppedSharing }
+// queriedColumns is a bit set of the columns of a table.
+type queriedColumns struct {
+	table string
+	set   uint64
+}
 
-// StopSharingRowFunctions records that a statement of t has no function, although later writes may depend on it.
-func StopSharingRowFunctions(t *Txn) { t.hasStoppedSharing = true }
+// Queried records that a query of t has used a bit set of columns, and has shared no function.
+func Queried(t *Txn, table string, columns uint64) {
+	if columns&^QueriedColumns(t, table) != 0 {
+		all := t.ensureRowFunctions()
+		all.queried = append(all.queried, queriedColumns{table, columns})
+	}
+}
+
+// QueriedColumns returns the union of what Queried has recorded for a table.
+func QueriedColumns(t *Txn, table string) (set uint64) {
+	if t.rowFunctions == nil {
+		return 0
+	}
+	for _, q := range t.rowFunctions.queried {
+		if q.table == table {
+			set |= q.set
+		}
+	}
+	return set
+}
 
 // sharedFunctions returns the functions of t up to that of its last write. Later queries have changed nothing. Those
 // on a table that t has rewritten are incomplete, because they lack the rewrite.

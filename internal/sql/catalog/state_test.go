@@ -50,7 +50,7 @@ func TestStateCoversEveryField(t *testing.T) {
 		// The cluster's state has the descriptor, and the client's results have the outcome.
 		"table": nil, "outcomeUnknown": nil,
 		// These follow from the statements that have run, and from their reads and commits in the history.
-		"watchers": nil, "functions": nil, "sharesFunctionsUntil": nil, "hasStoppedSharing": nil,
+		"watchers": nil, "functions": nil, "sharesFunctionsUntil": nil,
 		// These only save work.
 		"parsed": nil, "mayHaveInvalidRows": nil, "hasValidatedParents": nil, "hasReplacedKeys": nil,
 		// The model checker needs the timestamp oracle, with which these are not used.

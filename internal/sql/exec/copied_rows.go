@@ -23,6 +23,9 @@ func (r *Executor) noteScan(n *plan.Scan) {
 		return
 	}
 	if r.isQuery() {
+		if !r.Env.Postgres && !r.sharesFunctions {
+			r.noteQueriedColumns(n)
+		}
 		if !r.Env.Postgres && catalog.HasUncheckedClaim(r.Txn, n.Table.Name) && r.readsUnlockedRows(n) {
 			r.noteCopiedScan(n)
 		}

@@ -368,7 +368,7 @@ func (r *Executor) prepare() {
 		r.checkConstants()
 	}
 	r.Columns, r.Tag = r.plan.Query.Columns, commandTags[st.Kind]
-	r.decideSharing()
+	r.sharesFunctions = r.shouldShareFunctions()
 	r.root, r.step = r.open(r.plan.Root), (*Executor).pull
 }
 

@@ -24,49 +24,6 @@ type notedFunction struct {
 	write *rowWrite
 }
 
-// decideSharing sets sharesFunctions if a rewrite by another transaction may need the functions of the statement. A
-// rewrite that has yet to begin gets only those of blind writes, so that no transfer pays for them.
-func (r *Executor) decideSharing() {
-	switch {
-	// In the postgres dialect, table locks keep a rewrite from overlapping a writer.
-	case r.Env.Postgres || !catalog.CanShareRowFunctions(r.Txn):
-	case catalog.HasRecentRewrite(r.Catalog):
-		r.sharesFunctions = true
-	case r.isAutocommit():
-	// The client can compute a later write from the result of a query.
-	case r.isQuery() || readsAssignedColumn(r.plan.Query) || slices.ContainsFunc(r.plan.Effects, readsAssignedColumn):
-		catalog.StopSharingRowFunctions(r.Txn)
-	default:
-		r.sharesFunctions = true
-	}
-}
-
-// writeIn returns the write of a query, or nil.
-func writeIn(q *bind.Query) *bind.Write {
-	if q.From == nil {
-		return nil
-	}
-	return q.From.Write
-}
-
-// readsAssignedColumn reports whether q is a write that computes the value of a column from its old value.
-func readsAssignedColumn(q *bind.Query) bool {
-	w := writeIn(q)
-	if w == nil {
-		return false
-	}
-	columns, values := w.Columns, w.Set
-	if w.Conflict != nil {
-		columns, values = w.Conflict.Columns, w.Conflict.Set
-	}
-	for i, value := range values {
-		if value.Reads(columnSlot(w.Row, columns[i])) {
-			return true
-		}
-	}
-	return false
-}
-
 func columnSlot(row bind.Range, column int) bind.Range {
 	return bind.Range{Lo: row.Lo + column, Hi: row.Lo + column + 1}
 }
