@@ -34,6 +34,18 @@ func (c *Catalog) hasNewOwner(t *Txn, name string) bool {
 	return c.ownerSeenBy(t, name) != c.lastOwnerOf(name)
 }
 
+// LatestNameOf returns the latest name that t has given to the table that others know by name, and whether t has
+// renamed that table.
+func LatestNameOf(c *Catalog, t *Txn, name string) (latest string, isRenamed bool) {
+	id := c.lastOwnerOf(name)
+	for _, a := range slices.Backward(t.accesses) {
+		if a.kind == tableNamed && *a.id == id {
+			return a.name, c.ownerSeenBy(t, a.name) == id
+		}
+	}
+	return "", false
+}
+
 // lastOwnerOf returns the latest committed table that has had a name.
 func (c *Catalog) lastOwnerOf(name string) TableID {
 	if owner := c.entry(name).owner; owner.firstName != "" {

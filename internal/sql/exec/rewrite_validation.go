@@ -17,6 +17,9 @@ type rewriteCheck struct {
 	exec *Executor
 	// before and after are the table without and with the commit of that transaction.
 	before, after *tableImage
+	// renamed is the table after that commit, under its new name. It is set only if the transaction renames the table,
+	// and the rewrite removes rows of which one may have got a new key.
+	renamed *tableImage
 	// written has the sorted keys of rows that any statement of the transaction writes or deletes.
 	written []string
 }
@@ -68,10 +71,18 @@ func (check *rewriteCheck) conflictsWithKey(p engine.Pair) bool {
 	if !remains {
 		// Under its new key, the row would lack a default, or have a number that the sequence repeats.
 		needsValue := check.FillsColumn || (check.ReplacesSequence && check.NeedsAllRows)
-		return needsValue && check.mayHaveMoved()
+		return (needsValue && check.mayHaveMoved()) || check.remainsInRenamedTable(p.Key)
 	}
 	// A row that survives TRUNCATE counts as inserted after the transaction, which thus cannot have changed it.
 	return check.NeedsAllRows || (check.RemovesRows() && value != p.Value)
+}
+
+// remainsInRenamedTable reports whether a later RENAME TO has taken a row along that the rewrite should have removed.
+func (check *rewriteCheck) remainsInRenamedTable(key string) bool {
+	if check.renamed == nil || check.renamed.table == nil {
+		return false
+	}
+	return check.renamed.has(check.renamed.table.Name + key[len(check.Table.Name):])
 }
 
 // expectedRows returns the rows whose changes still matter at the commit. A row does not if the transaction has

@@ -76,6 +76,11 @@ func (v *validator) IsSound(c *catalog.Catalog, tables []string, order []*catalo
 			}
 			written := v.writtenRows(name, last)
 			check := rewriteCheck{Rewrite: rewrite, exec: r, before: &before, after: &image, written: written}
+			if rewrite.RemovesRows() && rewrite.MayMissMovedRow {
+				if check.renamed, err = v.previewRenamed(c, name, order); err != nil {
+					return false, err
+				}
+			}
 			if !check.isSound() {
 				return false, nil
 			}
@@ -159,6 +164,17 @@ func (v *validator) preview(c *catalog.Catalog, name string, order []*catalog.Tx
 		}
 	}
 	return image, nil
+}
+
+// previewRenamed is preview under the name that the last transaction of order has given to a table. It returns nil
+// if that transaction has not renamed the table.
+func (v *validator) previewRenamed(c *catalog.Catalog, name string, order []*catalog.Txn) (*tableImage, error) {
+	newName, isRenamed := catalog.LatestNameOf(c, order[len(order)-1], name)
+	if !isRenamed {
+		return nil, nil
+	}
+	image, err := v.preview(c, newName, order)
+	return &image, err
 }
 
 // decode returns the rows, and whether all of them are valid under t, which may be nil.
