@@ -87,6 +87,13 @@ func (c *Cluster) PercolatorLocks() []PercolatorLockView {
 	return inspect.PercolatorLocks(schedOf(c))
 }
 
+// IsAbandoned reports whether a transaction can no longer commit, and is in doubt only because no request has met
+// its expired Percolator locks.
+func (hooks) IsAbandoned(c *Cluster, txn uint64) bool {
+	defer lock(c).Unlock()
+	return inspect.IsAbandoned(schedOf(c), base.TxnID(txn))
+}
+
 // checkClocks validates the settings that concern clocks.
 func (s *Settings) checkClocks() error {
 	switch source := timestamp.Source(s.Timestamps); {

@@ -8,6 +8,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/conn"
@@ -317,6 +318,12 @@ func (c catalogStore) Outcome(txn uint64) sql.Outcome {
 		return sql.Forgotten
 	}
 	return sql.Undecided
+}
+
+// IsAbandoned reports whether a transaction that is in doubt can no longer commit.
+func (c catalogStore) IsAbandoned(txn uint64) bool {
+	store, isSimulated := c.Store.(clusterStore)
+	return isSimulated && enginehook.Engine.IsAbandoned(store.cluster, txn)
 }
 
 // IsDown reports whether the node that has a key is down, so that Newest cannot read the key.

@@ -65,6 +65,24 @@ func PercolatorLocks(sched *scheduler.Scheduler) (views []view.PercolatorLock) {
 	return views
 }
 
+// IsAbandoned reports whether a transaction has expired Percolator locks, and can no longer commit before the next
+// request that meets them rolls them back.
+func IsAbandoned(sched *scheduler.Scheduler, id base.TxnID) bool {
+	for _, n := range sched.World.Nodes[1:] {
+		for _, r := range n.Participants() {
+			d, isInDoubt := r.FindInDoubt(id)
+			if !isInDoubt || !d.IsExpired {
+				continue
+			}
+			locks := participant.Intents{Txn: id, Start: d.Start, Coordinator: d.Coordinator, Primary: d.Anchor, IsExpired: true}
+			if commitTS, isKnown := percolatorOutcome(sched.World, &locks); isKnown {
+				return commitTS == 0
+			}
+		}
+	}
+	return false
+}
+
 // primaryState returns a transaction's decision at its primary, which may be nil, and the key of
 // the primary lock if that still exists.
 func primaryState(primary *participant.Participant, id base.TxnID) (decision, key string) {

@@ -118,6 +118,7 @@ type InDoubtTxn struct {
 
 	// Under Percolator the transaction stays in doubt until a request meets its locks (E2).
 	IsPercolator bool
+	IsExpired    bool // the locks are older than lock-ttl
 	FirstKey     string
 	TTLTimer     uint64 // the handle of the timer that runs until they are older than lock-ttl, or 0
 }
@@ -151,6 +152,7 @@ func (p *Participant) describeInDoubt(t *txn) InDoubtTxn {
 	d.Precommit = t.precommitTS
 	d.WasDown = t.termination.wasDown
 	d.IsPercolator = t.protocol.Describe().ResolvesLazily
+	d.IsExpired = t.age.expired
 	d.FirstKey, d.TTLTimer = t.firstKey(), t.age.timer.Handle
 	if t.protocol.Describe().UsesAnchor {
 		d.Anchor = t.anchor()

@@ -367,14 +367,11 @@ func (c *Catalog) Commit(t *Txn) error {
 	}
 	c.resolvePending()
 	c.withdrawDrops(t)
-	err := cmp.Or(c.checkAccesses(t), c.checkContinuations(t), c.checkRestarts(t), c.checkReplacedKeys(t), c.checkCopies(t))
+	err := c.checkCommit(t)
+	if err != nil && c.endAbandoned() {
+		err = c.checkCommit(t)
+	}
 	if err != nil {
-		return err
-	}
-	if err := c.checkDependencies(t); err != nil && !c.isLeftToStore(t) {
-		return err
-	}
-	if err := c.checkSkew(t); err != nil {
 		return err
 	}
 	c.pending = append(c.pending, t)
@@ -384,6 +381,18 @@ func (c *Catalog) Commit(t *Txn) error {
 		delete(c.rowIDs, counter.Key)
 	}
 	return nil
+}
+
+// checkCommit fails if t must not commit, whatever becomes of the pending transactions.
+func (c *Catalog) checkCommit(t *Txn) error {
+	err := cmp.Or(c.checkAccesses(t), c.checkContinuations(t), c.checkRestarts(t), c.checkReplacedKeys(t), c.checkCopies(t))
+	if err != nil {
+		return err
+	}
+	if err := c.checkDependencies(t); err != nil && !c.isLeftToStore(t) {
+		return err
+	}
+	return c.checkSkew(t)
 }
 
 // committing returns the latest matching access of a transaction whose COMMIT is in progress, or

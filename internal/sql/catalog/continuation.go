@@ -121,7 +121,8 @@ func (c *Catalog) checkPendingContinuations(key string, count int64) error {
 		for i := range other.accesses {
 			a := &other.accesses[i]
 			isAffected := a.kind == counterContinued && a.continuation.key == key
-			if isAffected && c.Store.Outcome(other.ID) == Undecided && !c.admitDraws(other, a, count) {
+			mayCommit := isAffected && c.Store.Outcome(other.ID) == Undecided && !c.isAbandoned(other)
+			if mayCommit && !c.admitDraws(other, a, count) {
 				return view.Errorf(engine.ErrConflict, "another transaction is committing a change of the sequence.")
 			}
 		}
