@@ -92,16 +92,19 @@ func ownedKey(r *Executor, t *schema.Table, i *schema.Index, row types.Row) stri
 	return ""
 }
 
-// expressionDetail is keyDetail for an index with expressions.
-func expressionDetail(r *Executor, t *schema.Table, i *schema.Index, row types.Row) string {
+// describeExpressions describes the key of a row in an index with expressions, as Table.DescribeValues and
+// keyDetail do for columns.
+func describeExpressions(r *Executor, t *schema.Table, i *schema.Index, row types.Row) (text, detail string) {
 	defer func(was bool) { r.halted = was }(r.halted) // a halted run evaluates nothing
 	r.halted = false
-	var names []string
+	var names, equations []string
 	values := indexValues(r, t, i, row)
-	for n := range values {
-		names = append(names, i.Elements[n].Operand())
+	for n, value := range values {
+		name := i.Elements[n].Operand()
+		names = append(names, name)
+		equations = append(equations, name+" = "+schema.FormatValue(value))
 	}
-	return r.keyDetail(strings.Join(names, ", "), values)
+	return strings.Join(equations, ", "), r.keyDetail(strings.Join(names, ", "), values)
 }
 
 // changesIndex reports whether an update changes the keys of a row in an index.

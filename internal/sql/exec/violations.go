@@ -82,8 +82,16 @@ func (r *Executor) duplicate(w *write, format string) *sqlerr.Error {
 	if main := r.mainInsert(); main != nil && main.Table == t && w.key != "" {
 		r.sequences.unused = r.sequences.rows - int64(w.n+1)
 	}
-	err := sqlerr.New(sqlerr.UniqueViolation, format, schema.FormatTable(t),
-		t.DescribeValues(i.Columns, w.after)).
+	var values, key string
+	column := -1
+	if i.HasExpression() {
+		values, key = describeExpressions(r, t, i, w.after)
+	} else {
+		values = t.DescribeValues(i.Columns, w.after)
+		key = r.keyDetail(t.ColumnList(i.Columns), valuesOf(w.after, i.Columns))
+		column = i.Columns[0]
+	}
+	err := sqlerr.New(sqlerr.UniqueViolation, format, schema.FormatTable(t), values).
 		Advise("The primary key allows only one.")
 	if i.Name != "" {
 		err.Advise("The unique index %s allows only one.", schema.FormatName(i.Name))
@@ -92,13 +100,6 @@ func (r *Executor) duplicate(w *write, format string) *sqlerr.Error {
 	message := `duplicate key value violates unique constraint "` + err.Constraint + `"`
 	if r.Env.Postgres {
 		err.What = message + ": " + err.What
-	}
-	key, column := "", -1
-	if i.HasExpression() {
-		key = expressionDetail(r, t, i, w.after)
-	} else {
-		key = r.keyDetail(t.ColumnList(i.Columns), valuesOf(w.after, i.Columns))
-		column = i.Columns[0]
 	}
 	err.Detail = key + " already exists."
 	if r.ddl != nil {
