@@ -490,7 +490,7 @@ func (task *referenceTask) handleChildren(r *Executor) {
 		task.values = task.values[:0]
 	}
 	if task.cascaded != nil {
-		r.noteActionFunction(task.child, task.fk, task.cascaded)
+		r.noteActionFunction(task)
 	}
 	for _, c := range task.cascaded {
 		r.addChange(c, writtenColumns(task.child, task.fk.Columns))

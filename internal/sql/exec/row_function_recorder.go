@@ -94,7 +94,8 @@ func (r *Executor) noteUpsertFunction(w *bind.Write, arbiter *schema.Index, befo
 }
 
 // noteActionFunction notes the changes that a referential action makes to the children of a foreign key.
-func (r *Executor) noteActionFunction(child *schema.Table, fk *schema.ForeignKey, changes []rowChange) {
+func (r *Executor) noteActionFunction(task *referenceTask) {
+	child, fk := task.child, task.fk
 	if !r.notesRowsOf(child.Name) {
 		return
 	}
@@ -105,7 +106,11 @@ func (r *Executor) noteActionFunction(child *schema.Table, fk *schema.ForeignKey
 		if !deletes {
 			f.recorded.outputs = fk.Columns
 		}
-		for _, c := range changes {
+		// A change of a child that has children of its own may have led to further actions.
+		if child.Children == nil {
+			f.removedParents = &removedParents{columns: fk.Columns, byKey: task.byKey}
+		}
+		for _, c := range task.cascaded {
 			if deletes == (c.after == nil) {
 				f.record(c.before, c.after)
 			}

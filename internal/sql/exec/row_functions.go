@@ -46,6 +46,22 @@ type rowWrite struct {
 	returnsRows bool
 	// recorded is nil if the filter and the values are all that the statement does.
 	recorded *recordedResults
+	// removedParents is set for a referential action that affects nothing but the rows that it selects. Its client gets
+	// no count of those, so it may select only one version of a row.
+	removedParents *removedParents
+}
+
+// removedParents is the values whose removal has caused a referential action.
+type removedParents struct {
+	// columns has the columns of the foreign key in the child.
+	columns []int
+	// byKey is referenceTask.byKey.
+	byKey map[string]rowChange
+}
+
+func (p *removedParents) areReferencedBy(child types.Row) bool {
+	_, isReferenced := p.byKey[hashColumns(child, p.columns)]
+	return isReferenced
 }
 
 // recordedResults stands for the parts of a statement that cannot be evaluated again, such as a join, a correlated
@@ -97,7 +113,8 @@ func (f *rowWrite) Apply(v *catalog.RowVersions) bool {
 	if !isReadKnown || !isMissedKnown {
 		return false
 	}
-	if (v.MustAgree || f.returnsRows) && !f.agree(v, read, missed) {
+	mustAgree := (v.MustAgree && f.removedParents == nil) || f.returnsRows
+	if mustAgree && !f.agree(v, read, missed) {
 		return false
 	}
 	v.Table = f.result
@@ -123,6 +140,9 @@ func (f *rowWrite) applyTo(old, read types.Row) (result rowResult, isKnown bool)
 	t := f.filter.table
 	unchanged := rowResult{row: old}
 	if old == nil || (f.key != "" && f.key != t.RowKey(old)) {
+		return unchanged, true
+	}
+	if f.removedParents != nil && !f.removedParents.areReferencedBy(old) {
 		return unchanged, true
 	}
 	m := matchers.Get().(*matcher)
