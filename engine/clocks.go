@@ -87,8 +87,8 @@ func (c *Cluster) PercolatorLocks() []PercolatorLockView {
 	return inspect.PercolatorLocks(schedOf(c))
 }
 
-// IsAbandoned reports whether a transaction can no longer commit, and is in doubt only because no request has met
-// its expired Percolator locks.
+// IsAbandoned reports whether a transaction can no longer commit, and is in doubt only because no
+// request has met its expired Percolator locks.
 func (hooks) IsAbandoned(c *Cluster, txn uint64) bool {
 	defer lock(c).Unlock()
 	return inspect.IsAbandoned(schedOf(c), base.TxnID(txn))

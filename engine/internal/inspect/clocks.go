@@ -65,8 +65,8 @@ func PercolatorLocks(sched *scheduler.Scheduler) (views []view.PercolatorLock) {
 	return views
 }
 
-// IsAbandoned reports whether a transaction has expired Percolator locks, and can no longer commit before the next
-// request that meets them rolls them back.
+// IsAbandoned reports whether a transaction has expired Percolator locks, and can no longer commit
+// before the next request that meets them rolls them back.
 func IsAbandoned(sched *scheduler.Scheduler, id base.TxnID) bool {
 	for _, n := range sched.World.Nodes[1:] {
 		for _, r := range n.Participants() {
@@ -74,7 +74,9 @@ func IsAbandoned(sched *scheduler.Scheduler, id base.TxnID) bool {
 			if !isInDoubt || !d.IsExpired {
 				continue
 			}
-			locks := participant.Intents{Txn: id, Start: d.Start, Coordinator: d.Coordinator, Primary: d.Anchor, IsExpired: true}
+			locks := participant.Intents{
+				Txn: id, Start: d.Start, Coordinator: d.Coordinator, Primary: d.Anchor, IsExpired: true,
+			}
 			if commitTS, isKnown := percolatorOutcome(sched.World, &locks); isKnown {
 				return commitTS == 0
 			}
