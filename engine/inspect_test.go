@@ -307,6 +307,31 @@ func TestViewOfPercolatorLocks(t *testing.T) {
 	}
 }
 
+// A transaction is abandoned only if its locks have expired and its primary has not committed.
+func TestIsAbandoned(t *testing.T) {
+	for name, test := range map[string]struct {
+		crashPoint string
+		wait       time.Duration
+		want       bool
+	}{
+		"young":     {"votes.in", 30 * time.Millisecond, false},
+		"expired":   {"votes.in", time.Second, true},
+		"committed": {"decision.logged", time.Second, false},
+	} {
+		c, _ := commitByPercolator(t)
+		noError(t, c.KillAt("n1", test.crashPoint, 1))
+		c.advance(test.wait)
+		c.recover("n1")
+		locks := c.PercolatorLocks()
+		if len(locks) == 0 {
+			t.Fatalf("%s: no lock is left", name)
+		}
+		if got := (hooks{}).IsAbandoned(c.Cluster, locks[0].Txn); got != test.want {
+			t.Errorf("%s: got %t, want %t", name, got, test.want)
+		}
+	}
+}
+
 // The error of a slow writer names the primary lock that a reader has rolled back (rule E3).
 func TestErrorOfAnExpiredLock(t *testing.T) {
 	c, commit := commitByPercolator(t)
