@@ -47,6 +47,32 @@ func TestScriptPassesError(t *testing.T) {
 	s.shows("finished").press("B", "B", "B").shows("step 2 of 5")
 }
 
+func TestErrorIsReportedOncePlaybackHasPausedAtIt(t *testing.T) {
+	// carol's error is still open at the pause, but the script expects it.
+	const script = "KILL n1\ncarol: GET bob\nGET alice\nRECOVER n1\ncarol: EXPECT ERROR UNAVAILABLE\n"
+	for _, test := range []struct {
+		keys       []string
+		isReported bool
+	}{
+		{[]string{"g"}, true},
+		{[]string{"p"}, true},
+		{[]string{"g", ":NODES", "enter"}, true},
+		{[]string{"g", ":RECOVER n1", "enter"}, true},
+		{[]string{"g", ":bob: PUT zoe 1", "enter"}, true},
+		{[]string{"g", "space"}, true},
+		{[]string{"g", "B"}, false},
+		{[]string{"space", "space"}, false},
+	} {
+		s := newHarness(t, script, 80, 24)
+		s.ticks = 1000
+		got := s.press(test.keys...).passedErrors()
+		isReported := len(got) == 1 && strings.HasSuffix(got[0], "write GET alice => ERROR UNAVAILABLE")
+		if isReported != test.isReported || len(got) > 1 {
+			t.Errorf("after %q, the command reports %q", test.keys, got)
+		}
+	}
+}
+
 func TestScriptStopsAtOtherErrors(t *testing.T) {
 	saved := filepath.Join(t.TempDir(), "run.kv")
 	for script, advice := range map[string]string{

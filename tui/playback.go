@@ -7,6 +7,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"conclave/internal/sessionapi/sessionhook"
 	"conclave/tui/internal/detail"
 )
 
@@ -104,6 +105,8 @@ func (m *model) updatePlayState() {
 		p.state = manual
 	case p.isPausedByError:
 		p.halt()
+		// The command must report the error even if the user quits here, or types a statement.
+		sessionhook.Sessions.PassErrorsOfLine(d.Sessions(), errorLine)
 		m.notice = fmt.Sprintf("paused after the error in line %d: space goes on", errorLine)
 	case isAtPauseStatement:
 		p.state = p.state.paused()

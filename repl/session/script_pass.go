@@ -72,11 +72,18 @@ func (hooks) PassedBefore(s *Sessions, st lang.Statement) (passed *Failure) {
 // PassOpenErrors passes the open errors that can be passed. It is called when no EXPECT can follow.
 func (hooks) PassOpenErrors(s *Sessions) { s.passOpenErrors() }
 
-func (s *Sessions) passOpenErrors() {
+// PassErrorsOfLine is PassOpenErrors for one line of the script. An EXPECT may still match the other errors.
+func (hooks) PassErrorsOfLine(s *Sessions, line int) {
+	s.passSelectedErrors(func(f Failure) bool { return f.Line == line })
+}
+
+func (s *Sessions) passOpenErrors() { s.passSelectedErrors(func(Failure) bool { return true }) }
+
+func (s *Sessions) passSelectedErrors(isSelected func(Failure) bool) {
 	for _, c := range s.clients.all {
 		var rest []Failure
 		for _, f := range c.openErrors {
-			if f.canFailScript && s.canPass(f) {
+			if f.canFailScript && s.canPass(f) && isSelected(f) {
 				s.script.passed = append(s.script.passed, f)
 			} else {
 				rest = append(rest, f)
