@@ -1,6 +1,8 @@
 package pairtest
 
 import (
+	"cmp"
+	"errors"
 	"flag"
 	"fmt"
 	"slices"
@@ -27,14 +29,23 @@ func testPairs(t *testing.T, count uint64, generate func(clientKind, uint64) *pa
 		t.Run(string(kind), func(t *testing.T) {
 			t.Parallel()
 			var numFailures, numBothCommitted uint64
-			for seed := *firstSeed; seed < *firstSeed+count && numFailures < maxFailures; seed++ {
+			for _, seed := range seedsOf(t.Name(), count) {
+				if numFailures == maxFailures {
+					break
+				}
 				synctest.Test(t, func(inner *testing.T) {
 					r := newRun(inner, generate(kind, seed))
 					defer func() { r.cluster.close() }()
-					if err := r.test(); err != nil {
+					err := r.test()
+					reason, isListed := knownAnomalies[seedOfTest{t.Name(), seed}]
+					switch {
+					case isListed && err == nil:
+						t.Errorf("seed %d passes, so remove it from knownAnomalies (%s)", seed, reason)
+					case isListed && errors.Is(err, errNoSerialOrder):
+					case err != nil:
 						numFailures++
 						t.Errorf("seed %d: %v\n%s", seed, err, strings.Join(r.script, "\n"))
-					} else if len(r.actors[0].committed) > 0 && len(r.actors[1].committed) > 0 {
+					case len(r.actors[0].committed) > 0 && len(r.actors[1].committed) > 0:
 						numBothCommitted++
 					}
 				})
@@ -136,10 +147,9 @@ func (r *run) verify() error {
 	if err := state.checkForeignKeys(); err != nil {
 		return err
 	}
-	if err := r.checkSerialOrder(state); err != nil {
-		return err
-	}
-	return r.checkTables(state)
+	// checkTables writes to the tables, so it runs last. A known anomaly does not excuse its error.
+	orderErr := r.checkSerialOrder(state)
+	return cmp.Or(r.checkTables(state), orderErr)
 }
 
 // interleave runs both transactions to their ends.
@@ -248,7 +258,7 @@ func (r *run) checkSerialOrder(got *state) error {
 			}
 		}
 	}
-	return fmt.Errorf("no serial order gives\n%s\n%s", got, strings.Join(tried, "\n"))
+	return fmt.Errorf("%w\n%s\n%s", errNoSerialOrder, got, strings.Join(tried, "\n"))
 }
 
 // replay runs statements on a new cluster, and describes the tables or the first error.
