@@ -81,6 +81,12 @@ func (c *Cluster) Clocks() (TimestampSource, []ClockView) {
 	return TimestampSource(stateOf(c).settings.Timestamps), inspect.Clocks(schedOf(c))
 }
 
+// MaxOffset returns the assumed bound on the difference of any two clocks.
+func (hooks) MaxOffset(c *Cluster) time.Duration {
+	defer lock(c).Unlock()
+	return time.Duration(stateOf(c).settings.MaxOffset)
+}
+
 // PercolatorLocks returns the Percolator locks of the live nodes, by node and transaction.
 func (c *Cluster) PercolatorLocks() []PercolatorLockView {
 	defer lock(c).Unlock()

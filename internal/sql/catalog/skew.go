@@ -17,7 +17,8 @@ type Timestamps interface {
 	StartTS(txn uint64) uint64
 	// LastTS returns the highest timestamp so far.
 	LastTS() uint64
-	// AreSkewed reports whether the clocks of any two nodes differ.
+	// AreSkewed reports whether two clocks differ by more than the source of timestamps tolerates. Local clocks
+	// tolerate no difference. Hybrid clocks and TrueTime tolerate max-offset.
 	AreSkewed() bool
 }
 
@@ -74,7 +75,7 @@ func (c *Catalog) checkSkew(t *Txn) error {
 	}
 	isSound, err := c.validate(t, tables)
 	switch {
-	// If the clocks agree, the later timestamp is that of an overlap, which needs no node that is down.
+	// Without skew, the later timestamp hides no earlier commit, so a node that is down does not matter.
 	case isSound, err != nil && !c.timestamps.AreSkewed():
 		return nil
 	case err != nil:

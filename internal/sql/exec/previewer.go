@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"slices"
 
 	"conclave/engine"
@@ -63,8 +64,13 @@ func (p clusterPreviewer) LastTS() uint64 { return p.cluster.LastTS() }
 
 // AreSkewed implements catalog.Timestamps.
 func (p clusterPreviewer) AreSkewed() bool {
-	_, clocks := p.cluster.Clocks()
-	return slices.ContainsFunc(clocks, func(c view.Clock) bool { return c.Offset != clocks[0].Offset })
+	source, clocks := p.cluster.Clocks()
+	byOffset := func(a, b view.Clock) int { return cmp.Compare(a.Offset, b.Offset) }
+	skew := slices.MaxFunc(clocks, byOffset).Offset - slices.MinFunc(clocks, byOffset).Offset
+	if source == engine.LocalClocks {
+		return skew > 0
+	}
+	return skew > enginehook.Engine.MaxOffset(p.cluster)
 }
 
 // WouldRefuse implements catalog.Previewer.
