@@ -38,6 +38,9 @@ type State struct {
 	HidesCaption bool   // in a browser, the page shows the caption beside the screen
 	ShowsSteps   bool   // the steps of the account are listed in place of the results
 
+	// JoinHelp says how to connect to the server. The help overlay starts with these lines.
+	JoinHelp []string
+
 	isCardSelected bool     // distinguishes a selection of the first card from the zero Focus
 	cards          cardView // the size and the scroll position of the selected card
 }
