@@ -41,8 +41,18 @@ type State struct {
 	// JoinHelp says how to connect to the server. The help overlay starts with these lines.
 	JoinHelp []string
 
+	Feedback Feedback
+	// SearchedEvents has more of the trace than the scene does. It is nil unless the events are filtered.
+	SearchedEvents []scene.Event
+
 	isCardSelected bool     // distinguishes a selection of the first card from the zero Focus
 	cards          cardView // the size and the scroll position of the selected card
+}
+
+// Feedback is what the latest key has done to the screen that an overlay covers.
+type Feedback struct {
+	Notice      string
+	ShowsResult bool // the key has run a statement, whose result is the scene's last
 }
 
 // StateOf returns the state of ui, to read or to update. It is a function, because a method or an
@@ -154,6 +164,7 @@ const (
 	TxnDiagram             // Picture: a sequence diagram
 	AllEvents              // Events, or the scene's events if nil, filtered
 	AllScript              // the scene's script
+	AllResults             // the statements of the run with their results; see ResultsOverlay
 )
 
 // Overlay is a window on top of the panels. It owns a copy of its content.
@@ -175,6 +186,7 @@ type Overlay struct {
 
 	viewport widget.Viewport // scrolls the content; set up for each frame
 	node     string          // whose log Records is
+	overlayState
 }
 
 // LogOverlay returns an overlay with the records of a node's log, scrolled to the end.
