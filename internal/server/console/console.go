@@ -15,6 +15,7 @@ import (
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/protocol/anomaly"
 	"conclave/internal/server/database"
+	"conclave/internal/sessionapi/live"
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/verdict"
@@ -37,6 +38,8 @@ type language struct {
 	// files has the contents of the .kv files that initialization has read, by path. They are read
 	// only once, so RESET does not depend on their later contents.
 	files map[string][]byte
+	// observe is nil without a dashboard. It is here so that it outlasts RESET.
+	observe live.Observer
 }
 
 // New returns the language of a server whose clusters have the given configuration.
@@ -44,7 +47,7 @@ func New(config session.Config) database.Language {
 	// As at the prompt, a failed statement does not end the run. EXPLORE and COMPARE are disabled.
 	config.Policy, config.Explore, config.Compare = session.Prompt, nil, nil
 	config.WriteFile = func(string, []byte) error { return errNoFiles }
-	return &language{config, map[string][]byte{}}
+	return &language{config: config, files: map[string][]byte{}}
 }
 
 func (*language) IsKeyword(word string) bool { return slices.Contains(lang.Keywords(), word) }
@@ -52,7 +55,7 @@ func (*language) IsKeyword(word string) bool { return slices.Contains(lang.Keywo
 func (*language) AnomalyTitle(name string) string { return anomaly.Lookup(name).Title() }
 
 func (l *language) Start() (database.Console, error) {
-	c := &console{byName: map[string]*connSession{}}
+	c := &console{language: l, byName: map[string]*connSession{}}
 	c.emit = c.route
 	config := l.config
 	config.ReadFile = func(path string) (text []byte, err error) {
@@ -85,6 +88,7 @@ func (l *language) Start() (database.Console, error) {
 
 // console implements database.Console.
 type console struct {
+	language      *language
 	sessions      *session.Sessions
 	byName        map[string]*connSession // a connection may have two sessions
 	emit          func(*session.Result)   // the method value of route, allocated once

@@ -28,7 +28,11 @@ func (l *liveCluster) Unlock() { l.db.UnlockForDashboard() }
 
 func (l *liveCluster) Deliver(r *session.Result) bool {
 	l.console.route(r)
-	return l.console.byName[r.Session] != nil
+	isOfConnection := l.console.byName[r.Session] != nil
+	if !isOfConnection {
+		l.console.list(r)
+	}
+	return isOfConnection
 }
 
 func (*liveCluster) Permit(st lang.Statement) error {

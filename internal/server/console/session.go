@@ -121,6 +121,9 @@ func (s *connSession) ShowAnswer(statement string, answer *exec.Answer, err *sql
 	}
 	r.Value.S, r.Told = strconv.Itoa(count), []string{phrase.Form(count, "row") + " " + verb}
 	s.show(r, err)
+	if err == nil {
+		s.listSQL(r)
+	}
 }
 
 func (s *connSession) ShowEnd(commit *engine.CommitInfo, err *sqlerr.Error) {
@@ -156,6 +159,7 @@ func (s *connSession) Run(command database.Statement, done func(conn.Result, *sq
 			}
 		}
 		s.runAsServer(st.Stmt) // the connection may end before AFTER fires
+		s.List(database.ListedStatement{Text: lang.Canonical(st.Stmt)})
 		done(database.TextResult("ok"), nil)
 		return
 	}
@@ -189,6 +193,7 @@ func (s *connSession) deliver(r *session.Result) {
 	case r.Error != nil:
 		done(conn.Result{}, clientError(r.Error))
 	default:
+		s.list(r)
 		done(s.running.resultOf(s.withoutLimits(*r)), nil)
 	}
 }

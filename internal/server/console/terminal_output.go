@@ -55,6 +55,7 @@ func (o *terminalOutput) prepare(request *remote.Request) {
 // show adds the reply for a result of t.
 func (o *terminalOutput) show(t *terminal, r session.Result) {
 	adaptSet(&r)
+	t.list(r)
 	if auto, isAuto := r.Stmt.(lang.Auto); isAuto && !auto.On && r.Error == nil {
 		r.Notes = append(slices.Clip(r.Notes), "every terminal and connection now waits for STEP or RUN, until AUTO ON")
 	}

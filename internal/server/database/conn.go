@@ -63,6 +63,8 @@ type Conn struct {
 	statementState
 	waitState
 
+	isListed bool // a dashboard lists its statements; unlike DB.hasDashboard, it needs no mutex
+
 	attempt  attempt
 	injected RollbackCause // the latest fault that has hit the connection
 }
@@ -114,6 +116,7 @@ func (db *DB) Connect(identity Identity, client Client, functions conn.Functions
 	db.lastID++
 	c := &Conn{Identity: identity, ID: db.lastID, db: db, client: client}
 	c.done = make(chan struct{}, 1)
+	c.isListed = db.hasDashboard
 	c.session = db.console.NewSession(c.Application)
 	c.hasOneThread = runtime.GOMAXPROCS(0) == 1
 	c.SQL.Identity = conn.Identity{ID: c.ID, User: c.User, Database: c.Database}

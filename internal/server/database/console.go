@@ -98,6 +98,8 @@ type Session interface {
 	// commit is nil after a rollback.
 	ShowAnswer(statement string, answer *exec.Answer, err *sqlerr.Error)
 	ShowEnd(commit *engine.CommitInfo, err *sqlerr.Error)
+	// List adds a statement to the dashboard's list of all results.
+	List(ListedStatement)
 
 	// Run starts a statement outside the connection's transaction. It calls done at once, or later
 	// from the goroutine that unblocks the statement, unless Cancel has ended that.

@@ -17,6 +17,8 @@ type attempt struct {
 	// isAborting is true while the server rolls back to the latest savepoint, which the client has not
 	// asked for yet.
 	isAborting bool
+	// ended is the transaction that the statement has ended, if any.
+	ended ListedTxn
 }
 
 // Attempt names the statement to which a later Abort refers. text is "" if there is none.

@@ -39,6 +39,8 @@ func (c *Conn) ensureTxn() *sqlerr.Error {
 	if err := c.checkUsable(); err != nil || c.txn != nil {
 		return err
 	}
+	// The client may have connected before the dashboard opened.
+	c.isListed = c.db.hasDashboard
 	t := &c.SQL.Txn
 	txn, err := c.session.Begin(t.Options)
 	if err != nil {
@@ -146,6 +148,8 @@ func (c *Conn) submitEnd(op engine.Op) *sqlerr.Error {
 	}
 	if c.db.hasDashboard && result != nil && op.Kind == engine.OpCommit {
 		c.session.ShowEnd(&result.Commit, err)
+		c.attempt.ended.CommitTS = result.Commit.CommitTS
+		c.attempt.ended.Phases = result.Commit.Phases
 	}
 	return err
 }
@@ -192,6 +196,7 @@ func (c *Conn) rollback() {
 // finish records the outcome of the open transaction, and forgets it.
 func (c *Conn) finish(o fault.Outcome) {
 	if !c.discarded {
+		c.attempt.ended.Txn = c.SQL.Txn.ID
 		c.measureEnd(o)
 		c.log.End(o)
 		c.db.recordEnd(c.summary, o)

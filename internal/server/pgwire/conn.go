@@ -266,6 +266,7 @@ func (c *connection) handle(m pgproto3.FrontendMessage) *sqlerr.Error {
 // fail reports an error and fails the transaction. It returns the error if that ends the
 // connection.
 func (c *connection) fail(err *sqlerr.Error) *sqlerr.Error {
+	c.db.ListFailure(err)
 	switch err.State {
 	case fault.StateDisconnect, sqlerr.AdminShutdown, sqlerr.CrashShutdown, sqlerr.IdleInTransaction:
 		return err

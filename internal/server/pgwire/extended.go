@@ -171,6 +171,7 @@ func (c *connection) handleExecute(m *pgproto3.Execute) *sqlerr.Error {
 	if result.Tag == "" {
 		c.send(&pgproto3.PortalSuspended{})
 	} else {
+		c.db.ListSuccess(p.Statement, result.Tag)
 		c.sendTag(result.Tag)
 	}
 	return nil

@@ -73,6 +73,7 @@ func (c *connection) answerQuery(st *conn.Statement, result conn.Result, isLast 
 			return err
 		}
 	}
+	c.db.ListSuccess(st, result.Tag)
 	c.sendTag(result.Tag)
 	c.flushIfFull()
 	return nil
