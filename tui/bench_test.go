@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -134,4 +135,56 @@ func BenchmarkWaitGraph(b *testing.B) {
 	s.m.driver.Enter(parseScript(b, "b: PUT ann 2\n").Statements())
 	s.m.refreshScene()
 	benchmarkFrames(b, s.shows("✗"))
+}
+
+// processTime returns the CPU time used by all threads. A job runs in a goroutine of its own.
+func processTime() time.Duration {
+	var t unix.Timespec
+	_ = unix.ClockGettime(unix.CLOCK_PROCESS_CPUTIME_ID, &t)
+	return time.Duration(t.Nano())
+}
+
+func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
+
+// BenchmarkAfterHeavyStatements measures a commit that plays after statements with many events, and
+// then the slowest of five steps back.
+func BenchmarkAfterHeavyStatements(b *testing.B) {
+	defer debug.SetGCPercent(debug.SetGCPercent(200))
+	for _, run := range heavyRuns(b, 1) {
+		b.Run(run.name, func(b *testing.B) {
+			var commit, slowestBack time.Duration
+			for b.Loop() {
+				s := newHarness(b, "", 80, 24).enterAtOnce(run.lines...)
+				runtime.GC()
+				start := processTime()
+				s.enter(distributedWrite).screen()
+				commit, slowestBack = processTime()-start, 0
+				for range 5 {
+					runtime.GC()
+					start := processTime()
+					s.press("left").screen()
+					slowestBack = max(slowestBack, processTime()-start)
+				}
+			}
+			b.ReportMetric(milliseconds(commit), "cpu-ms/commit")
+			b.ReportMetric(milliseconds(slowestBack), "cpu-ms/back")
+		})
+	}
+}
+
+// BenchmarkRunToEnd measures the key g on a script of 10,000 statements.
+func BenchmarkRunToEnd(b *testing.B) {
+	defer debug.SetGCPercent(debug.SetGCPercent(200))
+	var script strings.Builder
+	for i := range 10_000 {
+		fmt.Fprintf(&script, "PUT %c%d %d\n", 'a'+i%26, i%500, i)
+	}
+	var spent time.Duration
+	for b.Loop() {
+		s := newHarness(b, script.String(), 80, 24)
+		start := processTime()
+		s.press("g").shows("finished")
+		spent = processTime() - start
+	}
+	b.ReportMetric(milliseconds(spent), "cpu-ms")
 }

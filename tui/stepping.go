@@ -100,15 +100,20 @@ func (m *model) returnToScript() tea.Cmd {
 	})
 }
 
-// stepsPerJob is how many steps of the script each job of runToEnd runs.
-const stepsPerJob = 20
+// Each job of runToEnd builds a scene, which takes longer than most steps. So a job runs at least
+// stepsPerJob steps, and a long script has at most about maxJobsToEnd jobs.
+const (
+	stepsPerJob = 20
+	maxJobsToEnd   = 25
+)
 
 // runToEnd runs the rest of the script in several jobs, so that the screen shows the progress. It
 // submits one, and applyResult calls it again for as long as the state stays runningToEnd.
 func (m *model) runToEnd() tea.Cmd {
 	m.playback.state = runningToEnd
+	numSteps := max(stepsPerJob, m.scene.Script.All/maxJobsToEnd)
 	return m.submit(func(d *drive.Driver) error {
-		d.Go(stepsPerJob)
+		d.Go(numSteps)
 		return nil
 	})
 }

@@ -87,7 +87,7 @@ func (s *Sessions) replayAfter(from snapshot, log journal.Journal, caller *Sessi
 	isLast, outdated := log.LastPerSession(from.entries), map[string]bool{}
 	maps.Copy(outdated, from.outdatedSessions)
 	for i := from.entries; i < log.Len() && !caller.cancelled(); i++ {
-		traits, before := log.Traits(i), s.counters().Events
+		traits := log.Traits(i)
 		s.replayEntry(i, isLast[i])
 		switch {
 		// The entry belongs to no session, or leaves its session's last result in place.
@@ -100,11 +100,12 @@ func (s *Sessions) replayAfter(from snapshot, log journal.Journal, caller *Sessi
 		case len(outdated) > 0:
 			delete(outdated, log.Session(i))
 		}
-		if s.snapshots.isDue(i+1, &log, int64(s.counters().Events-before)) {
+		if s.snapshots.isDue(i+1, &log, s.eventsSinceSnapshot()) {
 			s.snapshots.take(s, i+1, outdated)
 		}
 	}
 	s.replaying = false
+	caller.numReplayedEvents += s.eventsOfRun() - from.events
 	if caller.cancelled() {
 		return errs.New(errcode.Unavailable, "interrupted: nothing is undone.")
 	}

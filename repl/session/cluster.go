@@ -61,6 +61,7 @@ func (s *Sessions) useCluster(cluster *engine.Cluster, topology settings.Topolog
 	if s.config.tuning != (enginehook.Tuning{}) {
 		enginehook.Engine.Tune(cluster, s.config.tuning)
 	}
+	s.eventsOfEarlierClusters = s.eventsOfRun()
 	s.cluster = cluster
 	s.limitHistory(s.settings.History.Max())
 	s.origin = origin{journal.Base{Settings: s.settings, Topology: topology},

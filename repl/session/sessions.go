@@ -42,6 +42,8 @@ type Sessions struct {
 	snapshots    snapshots
 	expectsBack  bool
 	sourcedAhead int // the statements that the files being sourced have yet to run
+	// numReplayedEvents is the sum of eventsOfRun over all replays.
+	numReplayedEvents uint64
 	// generation counts how often CLUSTER, RESET or BACK has replaced state. Pointers into an
 	// earlier generation are invalid.
 	generation   int
@@ -95,6 +97,8 @@ type state struct {
 	runningEntry  int             // journal index of the current statement, or -1
 	startCounters engine.Counters // the cluster's counters when that statement started
 	replaying     bool            // no journaling, file output or PAUSE during a replay
+
+	eventsOfEarlierClusters uint64 // see eventsOfRun
 }
 
 // New starts a cluster with one session, main.

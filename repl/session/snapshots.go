@@ -12,7 +12,8 @@ import (
 // statements run, from its start. With a memory snapshot, which is a copy of the program's state
 // and has nothing to do with MVCC, it replays only the entries after that. A rewind.Tape stores the
 // snapshots as differences. They are taken during a replay, more densely towards its end, and in
-// advance after ExpectBack. Other runs pay nothing.
+// advance after ExpectBack. In a dashboard, they are also taken after statements that have run many
+// events. Other runs pay nothing.
 //
 //	journal   ├───────────────────────────────●───────────●───●──┤
 //	                                       snapshots             BACK
@@ -48,6 +49,7 @@ func (t rewindTape) step() tapeStep {
 type snapshot struct {
 	entries          int
 	id               uint64          // ID of the last entry of the prefix
+	events           uint64          // Sessions.eventsOfRun after the prefix
 	step             tapeStep        // the difference from the previous snapshot; zero for the first
 	outdatedSessions map[string]bool // their last result here differs from a full replay's
 }
@@ -58,7 +60,7 @@ var snapshotGap = 256
 
 const (
 	gapFactor    = 16     // each snapshot is this many times farther from the end than the next
-	costlyEvents = 50_000 // a statement that ran this many events is followed by a snapshot
+	costlyEvents = 10_000 // fewer events than these are replayed fast enough without a snapshot
 )
 
 const (
@@ -68,48 +70,100 @@ const (
 	growthDivisor = 32
 	// No snapshots are taken in advance beyond this length, because they triple memory use.
 	maxSnapshotEntries = 250_000
+	// The tape keeps all the memory that any snapshot has reached. So it starts again, with one
+	// snapshot, when it has this many and another is due because of its events.
+	maxSnapshots = 16
 )
 
 // ExpectBack announces that BACK or Return may be used. A long run then takes snapshots in advance,
 // so that the first one is fast too.
 func (s *Sessions) ExpectBack() { s.expectsBack = s.external == nil && s.dir == nil }
 
-// maybeSnapshot takes a snapshot between two statements, if one is due.
+// eventsOfRun measures the work of a replay from the start. It counts the events that the schedulers
+// of all clusters have run, and their trace events, of which one scheduler event can have thousands.
+func (s *Sessions) eventsOfRun() uint64 {
+	if s.cluster == nil {
+		return 0
+	}
+	return s.eventsOfEarlierClusters + s.cluster.EventCount() + s.cluster.TraceTotal()
+}
+
+// canSnapshot reports whether a snapshot may be taken in advance now. It drops the snapshots of an
+// earlier journal.
+func (s *Sessions) canSnapshot() bool {
+	log := &s.journal
+	switch {
+	case !s.expectsBack, s.enlisted.hasEnlisted, s.active != nil:
+		return false
+	case s.sourcedAhead > snapshotGap:
+		return false // BACK comes after the file, so one snapshot near its end is enough
+	case log.Len() == 0, log.Len() > maxSnapshotEntries:
+		return false
+	}
+	if s.snapshots.base != log.Base {
+		s.snapshots = snapshots{}
+	}
+	// Unsteer may still remove an entry that only steps events.
+	return !(log.Traits(log.Len()-1) | log.Traits(max(log.Len()-2, 0))).Has(journal.Steered)
+}
+
+// maybeSnapshot takes a snapshot between two statements, if the journal has grown enough.
 func (s *Sessions) maybeSnapshot() {
-	if s.enlisted.hasEnlisted {
-		return
-	}
-	if s.sourcedAhead > snapshotGap {
-		return // BACK comes after the file, so one snapshot near its end is enough
-	}
-	log, ss := &s.journal, &s.snapshots
+	length, ss := s.journal.Len(), &s.snapshots
 	// Replaying fewer than 4*snapshotGap entries is fast enough without a snapshot.
-	if !s.expectsBack || log.Len() < 4*snapshotGap || log.Len() > maxSnapshotEntries ||
-		s.active != nil {
+	if !s.expectsBack || length < 4*snapshotGap || !s.canSnapshot() {
 		return
 	}
-	if ss.base != log.Base {
-		*ss = snapshots{}
+	if length-ss.latestPrefixOf(&s.journal).entries >= max(4*snapshotGap, length/growthDivisor) {
+		s.takeSnapshot()
 	}
-	if len(ss.taken) > 0 && log.Len()-ss.taken[len(ss.taken)-1].entries < max(4*snapshotGap,
-		log.Len()/growthDivisor) {
+}
+
+// maybeSnapshotAfterEvents takes a snapshot if at least minEvents have run since the latest one.
+func (s *Sessions) maybeSnapshotAfterEvents(minEvents uint64) {
+	if !s.canSnapshot() || s.eventsSinceSnapshot() < minEvents {
 		return
 	}
-	if (log.Traits(log.Len()-1) | log.Traits(log.Len()-2)).Has(journal.Steered) {
-		return // Unsteer may still remove an entry that only steps events
+	if len(s.snapshots.taken) >= maxSnapshots {
+		s.snapshots = snapshots{}
 	}
+	s.takeSnapshot()
+}
+
+func (s *Sessions) eventsSinceSnapshot() uint64 {
+	return s.eventsOfRun() - s.snapshots.latestPrefixOf(&s.journal).events
+}
+
+// eventGap returns the number of events after which a snapshot is worth its cost, if it is not
+// certain that a replay will start there.
+func (ss *snapshots) eventGap(log *journal.Journal) uint64 {
+	return max(costlyEvents, ss.latestPrefixOf(log).events/growthDivisor)
+}
+
+// takeSnapshot takes a snapshot at the end of the journal.
+func (s *Sessions) takeSnapshot() {
 	outdated := map[string]bool{}
 	for _, c := range s.clients.all {
 		if c.last != nil && c.lastEntry < 0 { // the result of a BACK, which is not journaled
 			outdated[c.Name] = true
 		}
 	}
-	ss.take(s, log.Len(), outdated)
+	s.snapshots.take(s, s.journal.Len(), outdated)
+}
+
+// latestPrefixOf returns the latest snapshot of a prefix of log, or else the zero snapshot.
+func (ss *snapshots) latestPrefixOf(log *journal.Journal) snapshot {
+	for _, snap := range slices.Backward(ss.taken) {
+		if log.ID(snap.entries-1) == snap.id {
+			return snap
+		}
+	}
+	return snapshot{}
 }
 
 // isDue reports whether a replay of log should take a snapshot after the given number of entries.
-// events is the number of events that the last entry ran.
-func (ss *snapshots) isDue(entries int, log *journal.Journal, events int64) bool {
+// events is the number of events since the latest snapshot.
+func (ss *snapshots) isDue(entries int, log *journal.Journal, events uint64) bool {
 	left, since := log.Len()-entries, entries
 	if len(ss.taken) > 0 {
 		since -= ss.taken[len(ss.taken)-1].entries
@@ -120,7 +174,7 @@ func (ss *snapshots) isDue(entries int, log *journal.Journal, events int64) bool
 	for far < left {
 		far *= gapFactor
 	}
-	return left == far && since >= far || left < snapshotGap && events >= costlyEvents
+	return (left == far && since >= far) || (left < snapshotGap && events >= ss.eventGap(log))
 }
 
 // take appends a snapshot of s.
@@ -130,7 +184,7 @@ func (ss *snapshots) take(s *Sessions, entries int, outdated map[string]bool) {
 	}
 	ss.base = s.journal.Base
 	id := s.journal.ID(entries - 1)
-	ss.taken = append(ss.taken, snapshot{entries, id, ss.capture(s), maps.Clone(outdated)})
+	ss.taken = append(ss.taken, snapshot{entries, id, s.eventsOfRun(), ss.capture(s), maps.Clone(outdated)})
 }
 
 // capture records the state of s on the tape, and returns the difference from the previous capture.

@@ -202,3 +202,21 @@ func TestBlockedChainResumesAfterBack(t *testing.T) {
 		t.Error(formatResult(*last))
 	}
 }
+
+func TestSnapshotsAfterEventsAreBounded(t *testing.T) {
+	const insert = "BEGIN; INSERT INTO t SELECT generate_series(1, 4000); ROLLBACK"
+	s := newAfter(t, "CREATE TABLE t (id INT PRIMARY KEY)")
+	s.ExpectBack()
+	if exec(t, s, strings.Repeat(insert+"; ", 4)); len(s.snapshots.taken) > 0 {
+		t.Error("the plain prompt has taken a snapshot")
+	}
+	mostTaken := 0
+	for range 3 * maxSnapshots {
+		exec(t, s, insert)
+		s.Mark()
+		mostTaken = max(mostTaken, len(s.snapshots.taken))
+	}
+	if mostTaken != maxSnapshots {
+		t.Errorf("the tape had up to %d snapshots, want %d", mostTaken, maxSnapshots)
+	}
+}

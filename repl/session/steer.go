@@ -32,8 +32,10 @@ type clientMark struct {
 	open      []Failure
 }
 
-// Mark returns the current point. Its cost does not depend on the length of the run.
+// Mark returns the current point. Its cost does not depend on the length of the run, except that after
+// ExpectBack it takes a snapshot if a Return to this point would replay many events.
 func (s *Sessions) Mark() Mark {
+	s.maybeSnapshotAfterEvents(s.snapshots.eventGap(&s.journal))
 	m := Mark{journal: s.journal.Prefix(s.journal.Len()), script: s.script}
 	m.script.failures = slices.Clip(m.script.failures)
 	m.script.passed = slices.Clip(m.script.passed)
@@ -88,6 +90,15 @@ func (hooks) EntriesKept(s *Sessions, m Mark) int {
 // event. WHY then blames the pause for a wait, and not AUTO OFF.
 func (hooks) ObservePlayback(s *Sessions, isPlaying func() bool) { s.isPlayingBack = isPlaying }
 
+// ReplayedEvents returns the number of events that BACK and Return have run again.
+func (hooks) ReplayedEvents(s *Sessions) uint64 { return s.numReplayedEvents }
+
+// DropSnapshots makes the next BACK or Return replay the run from its start, and undoes ExpectBack.
+func (hooks) DropSnapshots(s *Sessions) {
+	s.snapshots = snapshots{}
+	s.expectsBack = false
+}
+
 // CanReturn reports whether Return and BACK are available.
 func (hooks) CanReturn(s *Sessions) bool {
 	return s.dir == nil && !s.journal.Dropped && s.enlisted.checkReplay() == nil
@@ -100,6 +111,8 @@ func (s *Sessions) Control(st lang.Stmt, emit func(*Result)) {
 	s.interrupt.setRunning(true)
 	defer s.interrupt.setRunning(false)
 	s.maybeSnapshot()
+	// A dashboard returns to the start of each statement that it plays.
+	s.maybeSnapshotAfterEvents(costlyEvents)
 	s.steer(st, emit)
 }
 
