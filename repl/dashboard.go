@@ -43,14 +43,22 @@ func (r *runner) trackLesson(st lang.Stmt) {
 	}
 }
 
+// keptResults has results, each with the length of the journal after it.
+type keptResults struct {
+	results     []session.Result
+	journalLens []int
+}
+
 // keepForDashboard remembers a result, so that DASHBOARD can show the latest ones.
 func (r *runner) keepForDashboard(res *session.Result) {
 	const maxResults = 24
 	if _, opensDashboard := res.Stmt.(lang.Dashboard); opensDashboard {
 		return
 	}
-	earlier := r.latestResults[max(len(r.latestResults)-maxResults+1, 0):]
-	r.latestResults = append(earlier, *res)
+	latest := &r.latestResults
+	first := max(len(latest.results)-maxResults+1, 0)
+	latest.results = append(latest.results[first:], *res)
+	latest.journalLens = append(latest.journalLens[first:], r.sess.Load().Entered())
 }
 
 // runDashboard runs the dashboard until the user leaves it.
@@ -59,7 +67,8 @@ func (r *runner) runDashboard() {
 	r.inDashboard.Store(true)
 	sess := r.sess.Load()
 	policy := sess.SetPolicy(session.Prompt)
-	sessionhook.Sessions.SetPromptResults(sess, r.latestResults)
+	sessionhook.Sessions.SetPromptResults(sess, r.latestResults.results)
+	sessionhook.Sessions.SetPromptJournalLens(sess, r.latestResults.journalLens)
 	err := errNoDashboard
 	if show := r.opts.Dashboard; show != nil {
 		err = show(&Screen{
@@ -73,7 +82,7 @@ func (r *runner) runDashboard() {
 	}
 	sess.SetPolicy(policy)
 	// The dashboard may have undone those statements.
-	r.latestResults = nil
+	r.latestResults = keptResults{}
 	sessionhook.Sessions.SetPromptResults(sess, nil)
 	r.lastLesson = ""
 	r.fix = ""

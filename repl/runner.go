@@ -42,7 +42,7 @@ type runner struct {
 	// hasReportedPassed means that the errors that the script has passed have been printed.
 	hasReportedPassed bool
 	// latestResults has the last results on a terminal, for DASHBOARD.
-	latestResults []session.Result
+	latestResults keptResults
 
 	answers map[string]answerSheet // of the running scripts, by base name of the file
 	page    *pageLesson            // nil unless a lesson is running in a browser
@@ -126,7 +126,7 @@ func (r *runner) startCluster(config session.Config) error {
 		sess.ExpectBack()
 	}
 	r.sess.Store(sess)
-	r.latestResults = nil
+	r.latestResults = keptResults{}
 	if r.tty != nil && webpage.Current != nil {
 		webpage.Current.SetForeground(sess)
 	}

@@ -71,9 +71,9 @@ type Sessions struct {
 	enlisted     enlistState
 	trials       refusalTrials
 
-	needsExactReplay bool        // see hooks.SetExactReplay
-	isPlayingBack    func() bool // see hooks.ObservePlayback; nil without a dashboard
-	promptResults    []Result    // see hooks.SetPromptResults
+	needsExactReplay bool          // see hooks.SetExactReplay
+	isPlayingBack    func() bool   // see hooks.ObservePlayback; nil without a dashboard
+	promptResults    promptResults // see hooks.SetPromptResults
 }
 
 // state is everything that BACK restores. It must be plain data, without closures or goroutines,
