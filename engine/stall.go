@@ -14,3 +14,9 @@ func (hooks) StallSince(c *Cluster, events uint64) (plan repair.Plan, hasStalled
 	}
 	return diagnose.PlanForStall(worldOf(c)), true
 }
+
+// StallEvents returns the number of events without progress that prove a stall.
+func (hooks) StallEvents(c *Cluster) uint64 {
+	defer lock(c).Unlock()
+	return worldOf(c).StallEvents()
+}

@@ -31,6 +31,12 @@ func (s *Sessions) noteStall(call *callState) {
 	if !hasStalled {
 		return
 	}
+	// After one stall, later statements do not wait long enough to prove another. If no fault is left,
+	// the pending events are only the messages of the elections that have now ended.
+	isProven := call.after.Events-call.before.Events >= enginehook.Engine.StallEvents(s.cluster)
+	if !isProven && len(plan) == 0 {
+		return
+	}
 	note := "stopped waiting for a cluster that makes no progress"
 	isDiagnosed := call.Result.Error != nil && repair.Of(call.Result.Error).Plan.Has(repair.EndlessElections)
 	if len(plan) > 0 && !isDiagnosed {
