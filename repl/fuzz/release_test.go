@@ -43,19 +43,22 @@ func TestSameResultsAsRelease(t *testing.T) {
 	}
 	corrections := readCorrections(t, *correctionsFile)
 	numScripts := 0
-	for _, s := range append([]*scenario{general}, scenarios...) {
-		for seed := uint64(1); seed <= comparedSeeds(s); seed++ {
-			name := fmt.Sprintf("%s/%d", s.name, seed)
+	compare := func(kind string, numSeeds uint64, generate func(seed uint64) []string) {
+		for seed := uint64(1); seed <= numSeeds; seed++ {
+			name := fmt.Sprintf("%s/%d", kind, seed)
 			listed := corrections[name]
 			delete(corrections, name)
 			numScripts++
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
-				lines := append(s.simulate(seed).lines, "CHECK SERIALIZABLE")
-				compareWithRelease(t, lines, listed)
+				compareWithRelease(t, append(generate(seed), "CHECK SERIALIZABLE"), listed)
 			})
 		}
 	}
+	for _, s := range append([]*scenario{general}, scenarios...) {
+		compare(s.name, comparedSeeds(s), func(seed uint64) []string { return s.simulate(seed).lines })
+	}
+	compare("outages", 200, outageScript)
 	for name := range corrections {
 		t.Errorf("%s lists %s, which is not compared", *correctionsFile, name)
 	}
