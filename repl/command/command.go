@@ -7,6 +7,7 @@ import (
 	"os"
 	"runtime/debug"
 	"slices"
+	"strconv"
 	"strings"
 
 	"conclave/internal/text/synonym"
@@ -196,9 +197,10 @@ func usageError(o *repl.Options, name, message string) int {
 func (t *Table) helpCommand() *Command {
 	return &Command{
 		Name:    "help",
-		Summary: "show this help, or the help for a command",
-		Usage:   []string{"help [COMMAND]"},
-		Help:    "Lists the commands, or describes one command and its flags.",
+		Summary: "show this help, or the help for a command or a topic",
+		Usage:   []string{"help [COMMAND]", "help TOPIC"},
+		Help: `Lists the commands, or describes one command and its flags. For any other word,
+it shows what HELP does at the prompt. conclave help index lists the topics.`,
 		Run: func(o *repl.Options, args []string) int {
 			if len(args) == 0 {
 				return o.Print(t.Help((*t)[0]))
@@ -206,12 +208,37 @@ func (t *Table) helpCommand() *Command {
 			if c := t.lookup(args[0]); c != nil {
 				return o.Print(t.Help(c))
 			}
-			if meant := synonym.CommandFor(args[0], t.names()); meant != "" {
-				return Usage(o, meant, "unknown command %s: did you mean %s?", args[0], meant)
-			}
-			return Usage(o, "", "unknown command %s%s", args[0], Near(args[0], t.names()))
+			return t.helpOnTopic(o, args)
 		},
 	}
+}
+
+// helpOnTopic prints what HELP shows for words, which name no command. HELP searches its text for a word
+// that is no topic; a command that may have been meant takes precedence over that search.
+func (t *Table) helpOnTopic(o *repl.Options, words []string) int {
+	if meant := synonym.CommandFor(words[0], t.names()); meant != "" {
+		return Usage(o, meant, "unknown command %s: did you mean %s?", words[0], meant)
+	}
+	topic := parseTopic(words)
+	if near := Near(words[0], t.names()); near != "" && !slices.Contains(lang.Topics(), topic) {
+		return Usage(o, "", "unknown command %s%s", words[0], near)
+	}
+	if topic == "" {
+		return Usage(o, "", "unknown command or topic %s%s", strings.Join(words, " "), Near(words[0], lang.Topics()))
+	}
+	text, _ := lang.Help(topic)
+	return o.Print(text + "\n")
+}
+
+// parseTopic returns the argument of the statement HELP with the given words, or "" if HELP refuses them.
+func parseTopic(words []string) string {
+	line := "HELP"
+	for _, word := range strings.Fields(strings.Join(words, " ")) {
+		line += " " + strconv.Quote(word)
+	}
+	stmts, _ := lang.ParseLine(line, 1)
+	help, _ := stmts[0].Node.(lang.HelpOn)
+	return help.Word
 }
 
 // versionCommand returns the command `conclave version`.
