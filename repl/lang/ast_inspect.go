@@ -107,7 +107,8 @@ type (
 	// that contains = parses as a pair; a quoted one parses as a value. If the last result was a
 	// value, a single pair may also match the value "key=value".
 	ExpectPairs []Pair
-	// ExpectError is ERROR CODE, with a known error code.
+	// ExpectError is ERROR CODE, with a known error code. It is "" for ERROR alone, which matches any
+	// code but SYNTAX, UNSUPPORTED, EXPECTATION and those that begin with NO_SUCH.
 	ExpectError string
 	// ExpectCode is a bare word that is also an error code, in its source spelling. It matches that
 	// error or that value.
@@ -208,8 +209,13 @@ type (
 // Names reports whether one of the alternatives matches the error code.
 func (e Expect) Names(code string) bool {
 	return slices.ContainsFunc(e.Alternatives, func(a Expectation) bool {
-		bare, is := a.(ExpectCode)
-		return is && bare.Code() == code || a == Expectation(ExpectError(code))
+		switch a := a.(type) {
+		case ExpectCode:
+			return a.Code() == code
+		case ExpectError:
+			return a.matches(code)
+		}
+		return false
 	})
 }
 

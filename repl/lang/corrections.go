@@ -20,6 +20,8 @@ func correct(toks []token, err *Error) {
 		correctClusterOption(toks, err)
 		correctConditionalPut(toks, err)
 		correctSessionArgument(toks, err)
+		correctSagaStep(toks, err)
+		correctDropOfCommit(toks, err)
 	}
 }
 
@@ -57,8 +59,11 @@ func spellOut(st Stmt) string {
 	return ""
 }
 
-// correctSynonym handles a statement of another system: START n1 is RECOVER n1.
+// correctSynonym handles a statement of another system: START n1 is RECOVER n1, and SHOW LOG n1 is WAL n1.
 func correctSynonym(toks []token, err *Error) {
+	if fold(toks[0].text, "SHOW") && err.Pos == toks[1].pos {
+		toks = toks[1:]
+	}
 	first := toks[0]
 	if first.kind != kWord || byWord[upper(first.text)] != nil {
 		return
@@ -132,6 +137,32 @@ func correctSessionArgument(toks []token, err *Error) {
 	}
 	if st := tryParse(slices.Concat(toks[:1], toks[2:])); st != nil && spellOut(st) != "" {
 		err.Message = "expected a transaction such as T1. If " + name + " is a session, write " + name + ": " + spellOut(st)
+	}
+}
+
+// correctSagaStep handles a step of a saga that is given to STEP, as in STEP INCR a 1.
+func correctSagaStep(toks []token, err *Error) {
+	at := slices.IndexFunc(toks, isWriteKeyword)
+	if !fold(toks[0].text, "STEP") || at < 0 {
+		return
+	}
+	meant := RowOf(Do{}).Form
+	if st := tryParse(append(wordsAt(toks[0].pos, "DO"), toks[at:]...)); st != nil {
+		err.Meant = Canonical(st)
+		meant = cmp.Or(spellOut(st), meant)
+	}
+	err.Message = "STEP runs the cluster's next event. For a step of a saga, write " + meant
+}
+
+// loseCommit is the part of a transaction that loses its COMMIT message from n1 to n3.
+const loseCommit = "BREAK decision.logged; COMMIT => WAITING; DROP n1 n3; BREAK CLEAR; RUN"
+
+// correctDropOfCommit handles a DROP that selects the COMMIT message by its kind, as in DROP COMMIT TO n3.
+func correctDropOfCommit(toks []token, err *Error) {
+	isCommit := func(t token) bool { return t.kind == kWord && foldIn(t.text, []string{"COMMIT", "DECISION"}) }
+	if fold(toks[0].text, "DROP") && slices.ContainsFunc(toks, isCommit) {
+		err.Message = "DROP loses the next message of any kind (see HELP DROP). To lose the COMMIT from n1 to n3, " +
+			"end the transaction with " + loseCommit
 	}
 }
 

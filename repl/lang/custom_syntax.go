@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/text/phrase"
 	"conclave/internal/text/synonym"
 )
 
@@ -166,10 +167,13 @@ func (s Partition) write(w *writer) {
 
 // setting consumes the name of a setting.
 func (c *cursor) setting(a *arg) Setting {
-	t := c.peek()
+	t, fromName := c.peek(), c.toks
 	name := c.text(a)
 	if s, known := settingNamed(name); known {
 		return s
+	}
+	if message := c.explainShownWord(fromName); message != "" {
+		c.failf(t.pos, "%s", message)
 	}
 	near, put := Nearest(name, SettingNames()), c.redisSetHint(name)
 	fitsSetting := near != "" && tryParse(slices.Concat([]token{c.first}, wordsAt(t.pos, near), c.toks)) != nil
@@ -188,6 +192,27 @@ func (c *cursor) setting(a *arg) Setting {
 	}
 	c.failf(t.pos, "unknown setting %s: expected %s", clip(name), orList(SettingNames()))
 	return Setting{}
+}
+
+// explainShownWord returns the advice that the word after SHOW, the first of toks, would get alone, or "".
+// SHOW also precedes inspection statements, so the word need not be meant as a setting.
+func (c *cursor) explainShownWord(toks []token) string {
+	word := toks[0].text
+	if c.row.Word != "SHOW" || toks[0].kind != kWord || byWord[upper(word)] != nil {
+		return ""
+	}
+	nearKeyword := misspeltKeyword(toks)
+	if !isInspection(&token{kind: kWord, text: nearKeyword}) { // SHOW latncy does not mean LATENCY
+		nearKeyword = ""
+	}
+	message := c.explainWord(toks, nearKeyword)
+	near := Nearest(word, SettingNames())
+	// Nearest also completes a prefix, but LEADER is no typo of leader-lease.
+	isTypo := near != "" && len(near) <= len(word)+1 && phrase.IsOneEditFrom(word, near)
+	if message != "" && isTypo {
+		message += " (SHOW " + near + " shows a setting)"
+	}
+	return message
 }
 
 func (c *cursor) settingName(a *arg) string { return c.setting(a).Name }

@@ -228,7 +228,7 @@ EXPECT a b
 EXPECT OK 5
 EXPECT PHASES
 EXPECT ROWS x
-EXPECT ERROR
+EXPECT ERROR CONFLICT LOCKED
 EXPECT ERROR NOPE
 EXPECT CHECK
 EXPECT CHECK ANOMALY
@@ -237,7 +237,8 @@ EXPECT "a"b
 EXPECT a=b"c"
 EXPECT a=b="c"
 GET a =>
-GET a; => 1`
+GET a;; => 1
+GET a => 1; => 1`
 
 // TestInvalidLines checks lines that must not parse, whatever the message.
 func TestInvalidLines(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"math"
 	"strings"
 
+	"conclave/internal/engineapi/errcode"
 	"conclave/internal/text/kvtext"
 )
 
@@ -54,7 +55,7 @@ func parseAlternative(c *cursor) Expectation {
 	case c.accept("ROWS"):
 		return ExpectRows{c.num(&arg{description: "a number of rows", matches: aNumber.matches})}
 	case c.accept("ERROR"):
-		return ExpectError(c.enum("an error code", Codes()))
+		return parseError(c)
 	case c.accept("CHECK"):
 		if c.oneOf("PASS", "ANOMALY") == "PASS" {
 			return ExpectPass{}
@@ -64,6 +65,33 @@ func parseAlternative(c *cursor) Expectation {
 		return ExpectCode(c.take().text)
 	}
 	return ExpectValue(c.take().text)
+}
+
+// parseError consumes the code after ERROR, if there is one.
+func parseError(c *cursor) Expectation {
+	if c.more() && c.peek().kind != kPipe {
+		return ExpectError(c.enum("an error code", Codes()))
+	}
+	for _, code := range Codes() {
+		c.want("", Offer(code))
+	}
+	return anyError
+}
+
+// anyError is ERROR without a code.
+const anyError ExpectError = ""
+
+// matches reports whether an error with the given code is the expected one. Without a code, ERROR means that
+// the statement must fail, which a mistyped statement or name does not show.
+func (e ExpectError) matches(code string) bool {
+	if e != anyError {
+		return string(e) == code
+	}
+	switch code {
+	case errcode.Syntax, errcode.Unsupported, errcode.Expectation:
+		return false
+	}
+	return !strings.HasPrefix(code, "NO_SUCH")
 }
 
 // isPair reports whether t is a bare word of the form key=value. A word that starts with = has no
@@ -106,7 +134,8 @@ func (w *writer) expectation(e Expectation) {
 			w.pair(p)
 		}
 	case ExpectError:
-		w.emit("ERROR", string(e))
+		w.emit("ERROR")
+		w.emitIf(e != anyError, kw(e))
 	case ExpectCode:
 		w.emit(string(e))
 	case ExpectPass:

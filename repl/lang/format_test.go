@@ -111,6 +111,8 @@ var canonicalCases = []struct{ line, want string }{
 	{"HELP Decision.Logged", "HELP decision.logged"},
 	{"expect ok | committed | Nil", "EXPECT OK | COMMITTED | NIL"},
 	{"EXPECT phases 2 | rows 3", "EXPECT PHASES 2 | ROWS 3"},
+	{"EXPECT error", "EXPECT ERROR"},
+	{`EXPECT error | "error"`, `EXPECT ERROR | "error"`},
 	{"EXPECT error outcome_unknown", "EXPECT ERROR OUTCOME_UNKNOWN"},
 	{"EXPECT check pass | check anomaly g-SINGLE", "EXPECT CHECK PASS | CHECK ANOMALY G-single"},
 	{`EXPECT "OK" | 'a=1' | "PHASES" | hello`, `EXPECT "OK" | "a=1" | "PHASES" | hello`},

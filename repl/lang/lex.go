@@ -180,6 +180,18 @@ func (l *lexer) atWordEnd() bool {
 	return l.i == len(l.src) || l.src[l.i] == ';' || l.spaceLen() > 0
 }
 
+// isExpectationOf reports whether => is next on the line, and stmt, which precedes it, has more than prefixes.
+func (l *lexer) isExpectationOf(stmt []token) bool {
+	rest, hasArrow := strings.CutPrefix(strings.TrimLeft(l.src[l.i:], " \t"), "=>")
+	if !hasArrow || len(stmt) == 0 {
+		return false
+	}
+	last := stmt[len(stmt)-1].kind
+	// SQL cannot take a word such as =>OK for one more argument, so that word gets its own error.
+	isWholeWord := (&lexer{src: rest}).atWordEnd()
+	return last == kSQL || (last != kPrefix && isWholeWord)
+}
+
 // rest lexes the rest of the line as text, without the single space that precedes it.
 func (l *lexer) rest(t *token) {
 	l.afterSay = false

@@ -257,6 +257,10 @@ func (p *Parser) readStatement() {
 		case t.kind == kArrow && arrow < 0:
 			arrow = last
 			p.lex.hasSQLGaps = false
+		case t.kind == kSemi && arrow < 0 && p.lex.isExpectationOf(toks[:last]):
+			// The statement goes on, so `COMMIT; => OK` is `COMMIT => OK`.
+			toks = toks[:last]
+			p.lex.atStmtStart = false
 		case t.kind == kEnd || t.kind == kSemi:
 			if arrow < 0 {
 				arrow = last

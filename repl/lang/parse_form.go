@@ -246,7 +246,16 @@ func isScheduleStep(word string) bool {
 
 // unknownWord returns the error message for the next word, which starts no statement.
 func (c *cursor) unknownWord() string {
-	word := c.peek().text
+	if message := c.explainWord(c.toks, misspeltKeyword(c.toks)); message != "" {
+		return message
+	}
+	return "unknown word " + clip(c.peek().text) + ": a statement starts with a keyword; HELP INDEX lists them"
+}
+
+// explainWord returns an error message that says what to use for the first of toks, which is no keyword,
+// or "" if it knows nothing. nearKeyword is the keyword that may have been meant, or "".
+func (c *cursor) explainWord(toks []token, nearKeyword string) string {
+	word := toks[0].text
 	shown := clip(word)
 	if p := toASCII(word); p != word {
 		return "unknown word " + shown + ": in ASCII that is " + p
@@ -262,7 +271,7 @@ func (c *cursor) unknownWord() string {
 		return "there is no " + word + ": " + instead
 	}
 	if near := equivalentOf(word); near != "" {
-		c.suggest(c.peek(), near)
+		c.suggest(&toks[0], near)
 		return "unknown word " + shown + ": use " + near
 	}
 	if isScheduleStep(word) {
@@ -271,12 +280,12 @@ func (c *cursor) unknownWord() string {
 	if helpRelated(word) != "" {
 		return "unknown word " + shown + ": see HELP " + word
 	}
-	if near := misspeltKeyword(c.toks); near != "" {
-		c.suggest(c.peek(), near)
-		return "unknown word " + shown + ": did you mean " + near + "?"
+	if nearKeyword != "" {
+		c.suggest(&toks[0], nearKeyword)
+		return "unknown word " + shown + ": did you mean " + nearKeyword + "?"
 	}
 	if ValidName(word) && findTopic(allTopics(), word) != "" {
 		return "unknown word " + shown + ": see HELP " + Quote(word)
 	}
-	return "unknown word " + shown + ": a statement starts with a keyword; HELP INDEX lists them"
+	return ""
 }

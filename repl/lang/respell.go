@@ -10,7 +10,6 @@ import (
 	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/trait"
-	"conclave/repl/internal/warning"
 )
 
 // This file corrects the source text of a statement that does not parse, for the mistakes that change
@@ -57,6 +56,9 @@ func (p *Parser) respell(toks []token, suggested replacement, err *Error) {
 	end := &toks[len(toks)-1]
 	start := p.lex.offsetOf(toks[0].pos)
 	source := strings.TrimSpace(p.lex.src[start:max(start, p.lex.offsetOf(end.pos))])
+	if end.kind == kArrow {
+		source = strings.TrimRight(source, "; \t")
+	}
 	err.Text = strings.Join(strings.Fields(source), " ")
 	if err.Meant != "" || p.mayBeOutput() || p.correctionDepth >= maxCorrectionDepth {
 		return
@@ -83,6 +85,9 @@ func (p *Parser) respell(toks []token, suggested replacement, err *Error) {
 	if end.kind == kEnd && err.Pos == end.pos && !strings.Contains(end.text, " ") {
 		source = strings.TrimSpace(source + " " + end.text)
 	}
+	if p.explainArithmetic(toks, err) {
+		return
+	}
 	source, rest := p.cutSwallowed(source, &toks[len(toks)-2])
 	if hasArrowOrPipe(source) {
 		return
@@ -95,9 +100,6 @@ func (p *Parser) respell(toks []token, suggested replacement, err *Error) {
 			}
 			return
 		}
-	}
-	if isArithmetic(toks) {
-		err.Message = "a value is text, and is not computed: compute the result yourself"
 	}
 }
 
@@ -125,12 +127,6 @@ func hasArrowOrPipe(source string) bool {
 		return strings.HasPrefix(word, "->") || strings.IndexAny(word, "→⇒|>") == 0
 	}
 	return slices.ContainsFunc(strings.Fields(rest), isSign) && !json.Valid([]byte(value))
-}
-
-// isArithmetic reports whether toks begins like PUT max max * 2.
-func isArithmetic(toks []token) bool {
-	isLongPut := len(toks) > 4 && fold(toks[0].text, "PUT")
-	return isLongPut && toks[1].text == toks[2].text && strings.IndexAny(toks[3].text, "+-*/") == 0
 }
 
 // reparse returns the canonical text of the statements in source, or "" if they do not parse.
@@ -171,7 +167,6 @@ var respellings = []struct {
 }{
 	{withOwnPunctuation, "statements are separated by ; and a comment starts with #"},
 	{withSavepoint, ""},
-	{asIncrement, "a value is text, and is not computed"},
 	{withPlainAmount, ""},
 	{withSemicolon, "a semicolon is missing"},
 	{withSeveralKeys, "this statement takes one key"},
@@ -211,19 +206,6 @@ func withSavepoint(source string, _ []token) string {
 		return ""
 	}
 	return "ROLLBACK TO " + name
-}
-
-// asIncrement corrects PUT max max - 5 and PUT max -= 5.
-func asIncrement(source string, toks []token) string {
-	words := strings.Fields(source)
-	if len(words) < 4 || !fold(words[0], "PUT") {
-		return ""
-	}
-	e, ok := warning.ParseExpression(strings.TrimPrefix(strings.Join(words[2:], ""), "="))
-	if !ok {
-		return ""
-	}
-	return e.Increment(toks[1].text)
 }
 
 // withPlainAmount corrects INCR max - 5, INCR max BY 5, INCR 5 max and DECR max 5.
@@ -326,7 +308,7 @@ func withQuotedValue(source string, toks []token) string {
 	// PUT bob 10 3 is more likely a slip than the text "10 3".
 	isSlip := isInteger(first) && rest != "" && !strings.ContainsFunc(rest, unicode.IsLetter)
 	isNoText := isOption || isSlip
-	if isNoText || isArithmetic(toks) || strings.Contains(rest, "=>") {
+	if isNoText || strings.Contains(rest, "=>") {
 		return ""
 	}
 	return "PUT " + requote(key) + " " + requote(value)

@@ -195,7 +195,7 @@ func (l *lexer) firstTokens() string {
 	return l.src[l.i:]
 }
 
-// sql lexes a SQL statement. In "; =>" it skips the semicolon, so the expectation stays attached.
+// sql lexes a SQL statement.
 func (l *lexer) sql(t *token) {
 	u := unterminatedSQL{from: l.i, pos: l.pos, end: parse.NewEnd(l.postgres)}
 	isOneLine := parse.IsOneLine(l.firstTokens())
@@ -225,11 +225,6 @@ func (l *lexer) sql(t *token) {
 		l.i++
 	}
 	t.kind, t.text = kSQL, strings.TrimRight(l.src[u.from:l.i], " ")
-	if rest, is := strings.CutPrefix(l.src[l.i:], ";"); is {
-		if strings.HasPrefix(strings.TrimLeft(rest, " \t"), "=>") {
-			l.skip(1)
-		}
-	}
 }
 
 // pendingLines buffers lines until their last statement, which is SQL, ends.

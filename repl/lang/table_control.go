@@ -170,7 +170,8 @@ var checkRows = []Row{
 			"of: OK, COMMITTED, ABORTED, ROLLEDBACK, INDOUBT, ACTIVE, UNKNOWN, WAITING, NIL, EMPTY; " +
 			"PHASES n; ROWS n; a value (quoted if it is one of these words or contains =); the pairs " +
 			"of a SCAN, k=v k=v ...; column=value ..., which must all match one row of a table; ERROR " +
-			"CODE; CHECK PASS; CHECK ANOMALY name.",
+			"CODE; ERROR alone, for any code but SYNTAX, UNSUPPORTED, EXPECTATION and NO_SUCH_...; " +
+			"CHECK PASS; CHECK ANOMALY name.",
 		Example: `PUT ann 5; PUT "bob b" "1 2"; SCAN a c => ann=5 "bob b"="1 2"`},
 	{Form: "CHECK [STRICT] [SNAPSHOT | SERIALIZABLE]", Stmt: Check{}, Does: Inspects | Portable,
 		Text: "Checks the history that clients observed. Each transaction is checked against its " +

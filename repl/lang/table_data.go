@@ -141,8 +141,13 @@ var faultRows = []Row{
 		Example: "DROP n1 n2 3; HEAL"},
 	{Form: "DROP from to [n]\nDROP message", Stmt: Drop{}, Does: Steps,
 		Text: "Drops the next n messages (default 1) from one node to another, or one message " +
-			"listed by MESSAGES.",
-		Example: "DROP n1 n3; BEGIN; PUT bob 1; PUT zoe 2; COMMIT => ERROR UNAVAILABLE"},
+			"listed by MESSAGES. The first transaction of the example loses a PREPARE. The second pauses " +
+			"once its coordinator has decided, and loses the COMMIT message, so n3 stays in doubt.",
+		Example: "DROP n1 n3; BEGIN; PUT bob 1; PUT zoe 2; COMMIT => ERROR UNAVAILABLE\n" +
+			"BEGIN; PUT bob 1; PUT zoe 2\n" +
+			"BREAK decision.logged; COMMIT => WAITING\n" +
+			"DROP n1 n3; BREAK CLEAR; RUN\n" +
+			"NODES => node=n3 indoubt=1"},
 	{Form: "DUP from to [n]\nDUP message", Stmt: Dup{}, Does: Steps,
 		Text: "Duplicates the next n messages (default 1) from one node to another, or one " +
 			"message listed by MESSAGES.",

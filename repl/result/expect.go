@@ -49,7 +49,7 @@ func (r *Result) Fits(want lang.Expectation) bool {
 	case lang.ExpectPairs:
 		return matchesPairs(want, r)
 	case lang.ExpectError:
-		return r.Error != nil && r.Error.Code == string(want)
+		return r.Error != nil && lang.Expect{Alternatives: []lang.Expectation{want}}.Names(r.Error.Code)
 	case lang.ExpectCode: // a bare word that may be a value or an error code
 		return r.Fits(lang.ExpectValue(want)) || r.Fits(lang.ExpectError(want.Code()))
 	case lang.ExpectPass:
@@ -103,7 +103,12 @@ func (r *Result) Mismatch(st lang.Expect) string {
 	message := fmt.Sprintf("expected %s, but %s %s", want, cmp.Or(r.Statement, "the previous line"), got)
 	value := singleValue(r)
 	keyword := lang.ExpectWord(strings.ToUpper(value))
-	if slices.Contains(st.Alternatives, lang.Expectation(keyword)) {
+	hasBareError := slices.Contains(st.Alternatives, lang.Expectation(lang.ExpectError("")))
+	if hasBareError && r.Error != nil {
+		message = strings.TrimSuffix(message, ".") + ". ERROR alone does not match " + r.Error.Code +
+			", which usually shows a mistake in the script."
+	}
+	if slices.Contains(st.Alternatives, lang.Expectation(keyword)) || (hasBareError && keyword == "ERROR") {
 		message += fmt.Sprintf(" %s is a keyword. To compare the value, put it in quotes: => %q", keyword, value)
 	}
 	return message

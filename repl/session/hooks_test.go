@@ -198,7 +198,7 @@ func TestFailuresAreTakenInOrder(t *testing.T) {
 }
 
 func TestOnlyFailedBeginWarnsOfAutocommit(t *testing.T) {
-	for script, want := range map[string]bool{"BEGIN ON n9": true, "BEGIN; BEGIN": false, "COMMIT": false} {
+	for script, want := range map[string]bool{"KILL n2; BEGIN ON n2": true, "BEGIN; BEGIN": false, "COMMIT": false} {
 		s := newOnEngine(t, Config{Policy: Stop})
 		exec(t, s, script)
 		internal.EndScript(s, hooktype.UserFollows)

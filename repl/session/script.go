@@ -156,13 +156,15 @@ func (s *Sessions) hasWaited(c *client, r *Result) bool {
 func (s *Sessions) newFailure(c *client, r *Result, entry int) Failure {
 	s.script.lastOrder++
 	message, statement := r.Error.Message, ""
-	if isPlayedStep(r) {
+	switch {
+	case isWrongName(r.Error.Code): // it gets no advice to expect it
+	case isPlayedStep(r):
 		message += fmt.Sprintf(" If %s is meant to fail, add `%s: EXPECT ERROR %s` after the statement that "+
 			"runs it.", r.Subject, r.Session, r.Error.Code)
-	} else if s.hasWaited(c, r) {
+	case s.hasWaited(c, r):
 		message += fmt.Sprintf(" If this end of the wait is intended, add `%s: EXPECT ERROR %s` after the "+
 			"statement that causes it.", r.Session, r.Error.Code)
-	} else {
+	default:
 		statement = s.clients.expectableStatement(r)
 	}
 	typed := r.Statement
@@ -179,11 +181,12 @@ func (s *Sessions) newFailure(c *client, r *Result, entry int) Failure {
 	}
 }
 
-// matchError removes session c's latest open error with the given code, and reports whether there was one.
+// matchError removes session c's latest open error that want names, and reports whether there was one.
 // An error that is expected causes no warning, and stops no paste.
-func (s *Sessions) matchError(c *client, code string) bool {
+func (s *Sessions) matchError(c *client, want lang.Expectation) bool {
+	expect := lang.Expect{Alternatives: []lang.Expectation{want}}
 	for i, f := range slices.Backward(c.openErrors) {
-		if f.Code != code {
+		if !expect.Names(f.Code) {
 			continue
 		}
 		c.openErrors = slices.Delete(c.openErrors, i, i+1)
@@ -261,14 +264,12 @@ func handleExpect(s *Sessions, call *callState, st lang.Expect) *Error {
 	holds := false
 	for _, a := range st.Alternatives {
 		fit := last.Fits(a)
-		switch a := a.(type) {
-		case lang.ExpectError:
-			fit = s.matchError(call.client, string(a)) || fit
-		case lang.ExpectCode:
-			fit = s.matchError(call.client, a.Code()) || fit
+		switch a.(type) {
+		case lang.ExpectError, lang.ExpectCode:
+			fit = s.matchError(call.client, a) || fit
 		case lang.ExpectAnomaly:
 			if fit {
-				s.matchError(call.client, last.Error.Code)
+				s.matchError(call.client, lang.ExpectError(last.Error.Code))
 			}
 		}
 		holds = holds || fit

@@ -110,6 +110,9 @@ func stopAdvice(f Failure, notRun int, isPartial bool, keepGoing string) []strin
 	if f.kind == invalidStatement {
 		return f.adviceAfterSyntaxError(count)
 	}
+	if isWrongName(f.Code) {
+		return []string{count + " To go on, correct the name in " + f.place() + "."}
+	}
 	if f.splitsTxn {
 		return f.adviceInTxn(count)
 	}
@@ -120,6 +123,18 @@ func stopAdvice(f Failure, notRun int, isPartial bool, keepGoing string) []strin
 		return []string{count + " To go on after a failure, " + keepGoing + "."}
 	}
 	return []string{count + " To go on,", "  " + f.expectationAdvice(), "  or " + keepGoing}
+}
+
+// isWrongName reports whether an error code means that a statement names something that does not exist,
+// whatever the transactions of the script have done. To expect that error, or to keep going, would remove
+// the effect of the statement, such as the crash that the script is about.
+func isWrongName(code string) bool {
+	switch code {
+	case errcode.NoSuchPoint, errcode.NoSuchNode, errcode.NoSuchSession, errcode.NoSuchParticipant,
+		errcode.NoSuchLesson:
+		return true
+	}
+	return false
 }
 
 // describeNotRun says how many statements were not run, or returns "" if all were.

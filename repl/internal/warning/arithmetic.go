@@ -12,6 +12,11 @@ import (
 
 const codeNotEvaluated = "NOT_EVALUATED"
 
+// LostUpdateExample ends the advice on arithmetic. The author of a script may want to show a lost update,
+// which an atomic INCR cannot cause.
+const LostUpdateExample = "To show a lost update, use PUT b 100; SET isolation read committed; " +
+	"PLAY r1(b) r2(b) w1(b=b+100) c1 w2(b=b-10) c2"
+
 // Expression is a word such as max-5, a+b, +=5 or n++.
 type Expression struct {
 	Left, Right string // Left is "" in +5 and +=5
@@ -91,7 +96,8 @@ func ForArithmetic(a Assignment, old string, isAlone bool) Warning {
 		return Warning{}
 	}
 	increment := e.Increment(a.Key)
-	w := newf(codeNotEvaluated, "the value is the text %s: %s", kvtext.Clip(a.Value), e.advice(increment))
+	w := newf(codeNotEvaluated, "the value is the text %s: %s. %s",
+		kvtext.Clip(a.Value), e.advice(increment), LostUpdateExample)
 	if isAlone && (isCounter || old == "") {
 		return WithFix(w, Instead(increment))
 	}
@@ -101,9 +107,9 @@ func ForArithmetic(a Assignment, old string, isAlone bool) Warning {
 func (e Expression) advice(increment string) string {
 	switch {
 	case increment == "":
-		return "to store a result, compute it yourself"
+		return "to store a result, write the computed number"
 	case e.Operator == '-':
-		return increment + " subtracts"
+		return increment + " subtracts, or write the computed number"
 	}
-	return increment + " adds"
+	return increment + " adds, or write the computed number"
 }
