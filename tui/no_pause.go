@@ -5,6 +5,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"conclave/internal/sessionapi/substitution"
 	"conclave/repl/session"
 	"conclave/tui/scene"
 )
@@ -19,7 +20,7 @@ func (m *model) playsWithoutPauses() bool {
 }
 
 // pauseDelay returns how long the current scene stays in place of a pause: at a title page, a question, a
-// PAUSE or an error. Elsewhere it returns 0.
+// PAUSE, an error or a substitution. Elsewhere it returns 0.
 func (m *model) pauseDelay() time.Duration {
 	text := []string{m.playback.newError}
 	if page := m.titlePage(); page != nil && m.scene.Step.Number == 0 {
@@ -27,6 +28,9 @@ func (m *model) pauseDelay() time.Duration {
 	}
 	if m.questions.current != nil {
 		text = append(text, m.questions.captionLines()...)
+	}
+	if m.scene.Notice == substitution.Note && !m.driver.UnderWay() {
+		text = append(text, m.scene.Notice)
 	}
 	if m.scene.Waits {
 		for _, r := range m.scene.Step.Results {

@@ -30,7 +30,6 @@ func drawTimelines(
 ) (text string, failures []session.Failure, err error) {
 	var runner *observe.Runner
 	var all []*timeline.Timeline
-	var texts []string
 	isDrawn := map[string]bool{}
 	collect := func() {
 		c := runner.Sessions.Cluster()
@@ -38,7 +37,7 @@ func drawTimelines(
 		for _, t := range txns.Read(c.Trace(0), c.History(), runner.Sessions.Owner, names).Overlapping() {
 			if text := t.Text(80); !isDrawn[text] {
 				isDrawn[text] = true
-				all, texts = append(all, t), append(texts, text)
+				all = append(all, t)
 			}
 		}
 	}
@@ -48,13 +47,16 @@ func drawTimelines(
 	}
 	runner.Run(s.File, s.Stmts)
 	failures = runner.End()
-	switch {
-	case len(all) == 0:
-	case format == "svg":
-		text = timeline.Sheet(s.Title, all)
-	default:
-		rule := "\n" + strings.Repeat("─", 80) + "\n"
-		text = s.Title + "\n" + rule + strings.Join(texts, rule)
+	if len(all) == 0 {
+		return "", failures, nil
 	}
-	return text, failures, nil
+	all[0].Notes = append(runner.Notes(), all[0].Notes...)
+	if format == "svg" {
+		return timeline.Sheet(s.Title, all), failures, nil
+	}
+	parts := []string{s.Title + "\n"}
+	for _, t := range all {
+		parts = append(parts, t.Text(80))
+	}
+	return strings.Join(parts, "\n"+strings.Repeat("─", 80)+"\n"), failures, nil
 }

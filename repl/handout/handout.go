@@ -20,6 +20,7 @@ import (
 	"conclave/internal/explain/sequence"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/repl/internal/observe"
@@ -48,9 +49,9 @@ func Of(s Script, config session.Config, txn uint64) (*diagram.Handout, []sessio
 	w.sess = runner.Sessions
 	runner.Run(s.File, s.Stmts)
 	failures := runner.End()
-	h := &diagram.Handout{Title: s.Title, Pages: w.pages}
+	h := &diagram.Handout{Title: s.Title, Pages: w.pages, Notes: runner.Notes()}
 	if w.readOnly > 0 {
-		h.Notes = []string{"Not drawn: " + phrase.Count(w.readOnly, "read-only transaction") + "."}
+		h.Notes = append(h.Notes, "Not drawn: "+phrase.Count(w.readOnly, "read-only transaction")+".")
 	}
 	return h, failures, nil
 }
@@ -165,8 +166,8 @@ func (w *recorder) transactions() (byID map[uint64]*transaction) {
 func (w *recorder) drawAll() {
 	w.beforeStatement()
 	trace, first := w.cluster.Trace(0), len(w.pages)
-	byID, anomalies := w.transactions(), describeAnomalies(w.cluster)
 	names := sessionhook.Sessions.TxnNamer(w.sess)
+	byID, anomalies := w.transactions(), describeAnomalies(w.cluster, names)
 	index := txntrace.NewIndex(trace)
 	for _, id := range slices.Sorted(maps.Keys(byID)) {
 		if w.only != 0 && w.only != id {
@@ -204,16 +205,16 @@ func isEventful(d *diagram.Diagram) bool {
 
 // describeAnomalies returns the notes for each transaction that is part of a dependency cycle: the
 // name of the anomaly, and the dependency that leads to the next transaction.
-func describeAnomalies(c *engine.Cluster) map[uint64][]string {
+func describeAnomalies(c *engine.Cluster, names txnname.Namer) map[uint64][]string {
 	notes := map[uint64][]string{}
 	if !c.HasHistory() {
 		return notes
 	}
 	for _, a := range c.Check(engine.CheckStrictSerializable) {
-		for i, e := range a.Edges {
+		for _, e := range a.Edges {
 			if notes[e.From] == nil && len(a.Edges) > 1 {
 				notes[e.From] = []string{
-					"Anomaly " + txns.AnomalyName(a) + ":", lang.Escape(a.Words[i]) + ".",
+					"Anomaly " + txns.AnomalyName(a) + ":", lang.Escape(e.Explain(names.Short)) + ".",
 				}
 			}
 		}

@@ -2,13 +2,14 @@ package result
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 	"time"
 
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/protocol/repair"
+	"conclave/internal/sessionapi/txnname"
+	"conclave/repl/internal/extension"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
@@ -139,7 +140,13 @@ type Anomaly struct {
 
 	CommonName   string // "stale read", "causal reverse" or "lost update" if Cycle does not show it, or ""
 	TextbookName string // the one name that a textbook gives it; if it is "", Name alone determines that
+
+	//lint:ignore U1000 Package extension reaches it through its method.
+	sourceField
 }
+
+// sourceField holds the anomaly as the engine has found it, with the edges that Cycle and Words describe.
+type sourceField = extension.SourceField
 
 // Begun describes the transaction that a BEGIN started.
 type Begun struct {
@@ -172,7 +179,12 @@ type Error struct {
 
 	//lint:ignore U1000 Package repair reaches it through the interface Carrier.
 	diagnosis
+	//lint:ignore U1000 Package txnname reaches it through the interface Holder.
+	mentions
 }
+
+// mentions holds the sentences of the message that mention transactions.
+type mentions = txnname.Mentions
 
 // diagnosis holds the faults and repairs with which the advice begins.
 type diagnosis = repair.Attachment
@@ -194,7 +206,7 @@ func (e *Error) Label() string {
 
 // Advise appends advice to the message, and returns e.
 func (e *Error) Advise(format string, args ...any) *Error {
-	advice := fmt.Sprintf(format, args...)
+	advice := txnname.Sprintf(e, format, args...)
 	e.Message += " " + advice
 	if repair.TextOf(e) != "" {
 		advice = e.Advice + " " + advice

@@ -1,7 +1,6 @@
 package session
 
 import (
-	"fmt"
 	"slices"
 
 	"conclave/engine"
@@ -9,6 +8,7 @@ import (
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol/repair"
+	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/sql/conn"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -26,7 +26,7 @@ func addAdvice(e *Error, r *Result, autocommit, failed bool) {
 	_, prepares := r.Stmt.(lang.Prepare)
 	_, imports := r.Stmt.(lang.Import)
 	conflict := e.Code == errcode.Conflict || e.Code == errcode.Deadlock
-	name := ownTxnName(r)
+	name := txnname.ID(ownTxnName(r))
 	diagnosis := repair.Of(e)
 	switch {
 	case e.Code == errcode.OutcomeUnknown && (prepares || isDecision(r.Stmt)):
@@ -37,12 +37,12 @@ func addAdvice(e *Error, r *Result, autocommit, failed bool) {
 			when = ""
 		}
 		e.Advise("%sPREPARED shows whether %s awaits a decision.", when, name)
-	case e.Code == errcode.OutcomeUnknown && name != r.Txn:
+	case e.Code == errcode.OutcomeUnknown && string(name) != r.Txn:
 		e.Advise("Its ID is %[1]s, so STATUS %[1]s reports its outcome.", r.Txn)
 	case e.Code == errcode.OutcomeUnknown && r.Txn != "" && diagnosis.Plan.HasRepair():
-		e.Advise("Then STATUS %s reports it.", name)
+		e.Advise("Then STATUS %s reports it.", r.Txn)
 	case e.Code == errcode.OutcomeUnknown && r.Txn != "":
-		e.Advise("STATUS %s reports its outcome.", name)
+		e.Advise("STATUS %s reports its outcome.", r.Txn)
 	// Without a commit protocol, some participants may have committed and others not.
 	case r.Torn():
 		e.Advise("%s is a partial commit: CHECK shows it.", name)
@@ -86,8 +86,8 @@ func (s *Sessions) adviseOfCommittedParts(r *Result, e *Error) bool {
 			return false
 		}
 		d.Effect = repair.MayHaveCommitted
-		advice = fmt.Sprintf("%s is still PRECOMMITTED on %s, and may commit there: STATUS %[1]s reports its outcome",
-			r.Txn, phrase.And(nodes))
+		advice = txnname.Sprintf(e, "%s is still PRECOMMITTED on %s, and may commit there: STATUS %s reports its outcome",
+			txnname.ID(r.Txn), phrase.And(nodes), r.Txn)
 	}
 	if len(d.Plan) > 0 {
 		errs.ReplaceDiagnosis(e, d)
@@ -115,7 +115,7 @@ func nodesThatMayCommit(cluster *engine.Cluster, r *Result) (nodes []string) {
 const retryCanWork = "No fault is in the way now, so a retry can work."
 
 // adviseAfterOutage continues the repair of an UNAVAILABLE error with what the transaction needs.
-func adviseAfterOutage(e *Error, txn string, hasFailed, hasEnded bool) {
+func adviseAfterOutage(e *Error, txn txnname.ID, hasFailed, hasEnded bool) {
 	diagnosis := repair.Of(e)
 	canRetry := !diagnosis.Plan.IsImpossible()
 	switch {
@@ -180,7 +180,7 @@ func keysOf(st lang.Stmt) (keys []string) {
 
 // failedTxnError returns the error of a statement in the failed transaction of session c.
 func (s *Sessions) failedTxnError(c *client) *Error {
-	return errs.New(errcode.TxnAborted, "%s has failed.", c.TxnName()).Advise("%s", s.recoveryAdvice(c))
+	return errs.New(errcode.TxnAborted, "%s has failed.", c.TxnID()).Advise("%s", s.recoveryAdvice(c))
 }
 
 // recoveryAdvice says how session c can go on once its transaction has failed.

@@ -8,6 +8,7 @@ import (
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol/repair"
+	"conclave/internal/sessionapi/txnname"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/background"
@@ -19,13 +20,13 @@ import (
 // what a ROLLBACK would cancel, which is not the transaction that blocks it.
 func (w *wait) busyError(s *Sessions) *Error {
 	on := w.waitsFor()
-	err := errs.New(errcode.Busy, "%s is still waiting %s.", w.result.Statement, w.describe(s.cluster))
+	err := errs.New(errcode.Busy, "%s is still waiting %s.", w.result.Statement, w.cause(s.cluster))
 	if stmt.IsPaused(*on) {
 		return err
 	}
 	cancelled := "only that " + lang.Keyword(w.result.Stmt)
 	if w.client.Txn != nil {
-		cancelled = "that " + lang.Keyword(w.result.Stmt) + " and " + w.client.TxnName()
+		cancelled = txnname.Sprintf(err, "that %s and %s", lang.Keyword(w.result.Stmt), w.client.TxnID())
 	}
 	if w.isAdmin() {
 		cancelled = "the wait"

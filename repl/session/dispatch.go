@@ -2,6 +2,7 @@ package session
 
 import (
 	"conclave/engine"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
@@ -10,6 +11,9 @@ import (
 
 // dispatch calls the handler of a statement.
 func (s *Sessions) dispatch(call *callState, st lang.Stmt) *Error {
+	if s.clients.hasTxnName && s.cluster != nil { // errors may then be shown with names in place of IDs
+		enginehook.Engine.KeepErrorSources(s.cluster)
+	}
 	if op, is := stmt.OpOf(st); is {
 		if op.Kind == engine.OpSavepoint { // in the postgres dialect, ROLLBACK TO releases locks
 			op.NoLock = call.client.isPostgres(&s.settings)

@@ -83,7 +83,7 @@ func handleEnlist(s *Sessions, call *callState, st lang.Enlist) *Error {
 	case c.Txn == nil:
 		return errs.New(errcode.NoTxn, "ENLIST needs an open transaction.").Advise("BEGIN one first.")
 	case c.conn.Txn.Options.ReadOnly || c.conn.Txn.Options.AsOf != 0:
-		return errs.New(errcode.ReadOnly, "%s is read-only: it cannot enlist a participant.", c.TxnName())
+		return errs.New(errcode.ReadOnly, "%s is read-only: it cannot enlist a participant.", c.TxnID())
 	}
 	if err := s.enlisted.coordinator.Check(st); err != nil {
 		return errs.From(err)

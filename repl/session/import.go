@@ -7,6 +7,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/retry"
 	"conclave/repl/lang"
@@ -173,7 +174,7 @@ func checkImportWouldBlock(cluster *engine.Cluster, txn uint64, pairs []sheet.Pa
 	locks, _ := cluster.LockViews("")
 	for _, l := range locks {
 		if l.Txn != txn && lines[l.Key] > 0 {
-			return errs.New(errcode.Busy, "%s has locked %s, the key on line %d.", phrase.Txn(l.Txn),
+			return errs.New(errcode.Busy, "%s has locked %s, the key on line %d.", txnname.ID(phrase.Txn(l.Txn)),
 				lang.Quote(l.Key), lines[l.Key]).Advise("End it first. Nothing is imported.")
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol/repair"
+	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
@@ -177,7 +178,7 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 		err.Message += "."
 	}
 	if s.isTxnLost(c) {
-		err.Advise(lostTxnAdvice, r.Txn)
+		err.Advise(lostTxnAdvice, txnname.ID(r.Txn))
 		return
 	}
 	plan := repair.Of(&err).Plan
@@ -189,7 +190,7 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 	} else if plan.IsImpossible() {
 		choices = "ROLLBACK ends it"
 	}
-	err.Advise("%s is still open without this write: %s.", r.Txn, choices)
+	err.Advise("%s is still open without this write: %s.", txnname.ID(r.Txn), choices)
 	// A retry of one statement would drop the rest of its line.
 	if missing.Cause != warning.Unavailable || r.By != "" || s.line.isFollowed {
 		return

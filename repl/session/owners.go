@@ -32,6 +32,14 @@ func (o owners) of(txn uint64) string {
 	return ""
 }
 
+// latest returns the highest ID, or 0.
+func (o owners) latest() uint64 {
+	if len(o) == 0 {
+		return 0
+	}
+	return o[len(o)-1].to
+}
+
 // add records that the named session began txn.
 func (o *owners) add(txn uint64, name string) {
 	if n := len(*o); n > 0 && (*o)[n-1].to == txn-1 && (*o)[n-1].name == name {

@@ -9,7 +9,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sessionapi/play"
 	"conclave/internal/sessionapi/waitfor"
@@ -324,9 +323,6 @@ func (p player) startNext() play.Entry {
 
 // runStep runs the statement of a step as Sessions.run would, but without a journal entry.
 func (p player) runStep(txn *playedTxn, step play.Step, st lang.Stmt, note string) {
-	if p.sess.cluster != nil {
-		enginehook.Engine.KeepErrorSources(p.sess.cluster) // for errorFor
-	}
 	call := p.sess.newBackgroundCall(txn.client, st, p.sess.play.place, play.By)
 	call.Result.Subject = step.String()
 	call.Note(note)

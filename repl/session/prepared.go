@@ -20,7 +20,7 @@ func handlePrepare(s *Sessions, call *callState, st lang.Prepare) *Error {
 	}
 	if len(call.client.enlisted) > 0 {
 		return errs.New(CodeUnsupported, "PREPARE cannot detach a transaction after ENLIST.").
-			Advise("%s is still open: COMMIT or ROLLBACK it.", call.client.TxnName())
+			Advise("%s is still open: COMMIT or ROLLBACK it.", call.client.TxnID())
 	}
 	s.incomplete.track(call.client)
 	// For the operations in this file, Op.Key holds the name of the prepared transaction.

@@ -13,6 +13,7 @@ import (
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/engineapi/operation"
+	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -38,7 +39,7 @@ func (s *Sessions) secondBeginError(call *callState) *Error {
 		}
 		advice += " To open another beside it, write " + name + ": BEGIN"
 	}
-	return errs.New(errcode.TxnOpen, "%s is open.", call.client.TxnName()).Advise("%s", advice)
+	return errs.New(errcode.TxnOpen, "%s is open.", call.client.TxnID()).Advise("%s", advice)
 }
 
 // handleBegin starts a transaction. It only draws a timestamp; no event runs.
@@ -188,7 +189,7 @@ func handleCommit(s *Sessions, call *callState, _ lang.Commit) *Error {
 		}
 		return call.withPrefixAdvice(s, err, "BEGIN one; a statement outside a transaction autocommits.")
 	case c.conn.HasFailed():
-		id := c.TxnName()
+		id := c.TxnID()
 		s.rollBackQuietly(c)
 		c.clearTxn()
 		return errs.New(errcode.TxnAborted, "%s had failed, and has changed nothing.", id).
@@ -308,7 +309,7 @@ func (s *Sessions) takeResult(c *client, r *Result, ticket Ticket) (done bool, e
 	}
 	// In the postgres dialect, any error fails the transaction.
 	if err.Code == errcode.Locked && c.Txn != nil && c.isPostgres(&s.settings) {
-		return true, err.Advise("%s has failed: %s", ownTxnName(r), s.recoveryAdvice(c))
+		return true, err.Advise("%s has failed: %s", txnname.ID(ownTxnName(r)), s.recoveryAdvice(c))
 	}
 	addAdvice(err, r, auto, c.conn.HasFailed())
 	return true, err

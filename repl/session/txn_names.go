@@ -88,8 +88,15 @@ func (cs *clientSet) describeTxn(c *client) string {
 // noteOwners adds a note such as "T3 is in session T2, T2 is in session T1" to a result whose
 // sentences name such transactions.
 func noteOwners(s *Sessions, r *Result) {
+	if note := describeOwners(s, r); note != "" {
+		r.Notes = append(r.Notes, note)
+	}
+}
+
+// describeOwners returns the note of noteOwners, or "".
+func describeOwners(s *Sessions, r *Result) string {
 	if usesSessionNames(r) {
-		return
+		return ""
 	}
 	var parts, seen []string
 	for _, txn := range txnsNamedBy(s, r) {
@@ -103,9 +110,7 @@ func noteOwners(s *Sessions, r *Result) {
 			parts = append(parts, txn+" is in session "+owner)
 		}
 	}
-	if parts != nil {
-		r.Notes = append(r.Notes, strings.Join(parts, ", "))
-	}
+	return strings.Join(parts, ", ")
 }
 
 // txnsNamedBy returns the transactions that the sentences of a result name. Some may be "".

@@ -10,6 +10,8 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/engineapi/hooktype"
+	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/sessionapi/waitfor"
 	"conclave/internal/text/phrase"
 	"conclave/repl/explain"
@@ -60,20 +62,35 @@ func (w *wait) waitsFor() *result.WaitsFor {
 	return &result.WaitsFor{Reason: view.WaitStep}
 }
 
-// describe says what the statement waits for now, with every transaction that blocks it. cluster is nil
-// on an external store.
-func (w *wait) describe(cluster *engine.Cluster) string {
-	on := w.waitsFor()
-	if txn := w.ticket.Txn(); cluster != nil && txn != nil && on.Reason == view.WaitLock {
-		if r := waitfor.Find(enginehook.Engine.WaitsOf(cluster, txn.ID()), phrase.Txn(txn.ID()), on.Key); r != nil {
-			return waitfor.Describe(r, phrase.Txn)
-		}
-	}
-	if on.Reason == view.WaitRetry {
-		return cmp.Or(describeOutage(w.plan(cluster)), explain.Wait(*on))
-	}
-	return explain.Wait(*on)
+// waitCause says what a statement waits for, with every transaction that blocks it.
+type waitCause struct {
+	on      result.WaitsFor
+	request *engine.WaitView // its entry in a lock's queue, or nil
+	outage  string           // the fault that keeps a saga waiting, or ""
 }
+
+// Named implements txnname.Sentence.
+func (c waitCause) Named(names txnname.Namer) string {
+	if c.request != nil {
+		return waitfor.Describe(c.request, names.Short)
+	}
+	return cmp.Or(c.outage, explain.Internal(hooktype.Key{}).WaitNamed(c.on, names))
+}
+
+// cause returns what the statement waits for now. cluster is nil on an external store.
+func (w *wait) cause(cluster *engine.Cluster) waitCause {
+	c := waitCause{on: *w.waitsFor()}
+	if txn := w.ticket.Txn(); cluster != nil && txn != nil && c.on.Reason == view.WaitLock {
+		c.request = waitfor.Find(enginehook.Engine.WaitsOf(cluster, txn.ID()), phrase.Txn(txn.ID()), c.on.Key)
+	}
+	if c.on.Reason == view.WaitRetry {
+		c.outage = describeOutage(w.plan(cluster))
+	}
+	return c
+}
+
+// describe words the cause with the IDs of its transactions.
+func (w *wait) describe(cluster *engine.Cluster) string { return w.cause(cluster).Named(nil) }
 
 // waitsForLock reports whether r is the result of a statement that is queued at a key.
 func waitsForLock(r *Result) bool { return r.WaitsFor != nil && r.WaitsFor.Reason == view.WaitLock }

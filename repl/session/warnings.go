@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"conclave/internal/sessionapi/play"
+	"conclave/internal/sessionapi/substitution"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/extension"
 	"conclave/repl/internal/trait"
@@ -32,7 +33,7 @@ func (call *callState) warnBeforeRun(s *Sessions, st *lang.Statement, written ex
 		}
 	}
 	if written.NamesReadUncommitted {
-		call.Note("READ UNCOMMITTED runs as READ COMMITTED: no level here shows uncommitted data")
+		call.Note(substitution.Note)
 	}
 	switch node := st.Node.(type) {
 	case lang.History, lang.Raft, lang.Replicas, lang.KillLeader:

@@ -94,8 +94,8 @@ func explainSession(s *Sessions, r *Result, c *client) *Error {
 
 // explainTxn explains a transaction, or its statement if that is waiting.
 func explainTxn(s *Sessions, r *Result, txn uint64) *Error {
-	if _, err := s.store.Status(txn); err != nil {
-		return errs.From(err)
+	if _, err := s.inspector().StatusOf(txn); err != nil {
+		return err
 	}
 	if c := s.clients.find(s.Owner(txn)); c != nil {
 		if waiting := c.explainView().On; waiting != nil && waiting.Txn == txn {

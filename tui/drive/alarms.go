@@ -185,6 +185,7 @@ func (b *sceneBuilder) addInDoubtAlarms(list *alarmList) {
 // trackViolation sets the alarm for a failed CHECK or a broken invariant.
 // The alarm stays until a CHECK passes, or a statement runs that is not an inspection.
 func (d *Driver) trackViolation(r *session.Result) {
+	r = d.withTxnNames(r)
 	switch {
 	case len(r.Anomalies) > 0:
 		var found []string

@@ -362,6 +362,7 @@ func (in *inspection) checkResults() {
 }
 
 func (in *inspection) wantResult(r *session.Result, isNew bool) detail.Result {
+	r = in.d.withTxnNames(r)
 	row := detail.Result{
 		Session:   r.Session,
 		Statement: cut(r.Statement, maxDetailLen),

@@ -20,6 +20,11 @@ import (
 
 func (d *Driver) namer() txnname.Namer { return sessionhook.Sessions.TxnNamer(d.sess) }
 
+// withTxnNames returns a result whose sentences have names in place of IDs.
+func (d *Driver) withTxnNames(r *session.Result) *session.Result {
+	return sessionhook.Sessions.WithTxnNames(d.sess, r)
+}
+
 // name returns what people call a transaction, or "" for transaction 0.
 func (b *sceneBuilder) name(txn uint64) string {
 	if txn == 0 {
@@ -46,8 +51,15 @@ func (b *sceneBuilder) sessionAndRetryCount(txn uint64) string {
 	return strings.TrimSpace(session + " " + b.driver.txnRetries.describe(txn))
 }
 
-// addTxnNames records the names of the transactions that a scene has only as IDs.
+// addTxnNames records the names of the transactions that a scene has only as IDs, and puts them into the
+// anomalies of a CHECK.
 func (b *sceneBuilder) addTxnNames(s *scene.Scene) {
+	s.Step.Tables = slices.Clone(s.Step.Tables)
+	for i, r := range s.Step.Tables {
+		if len(r.Anomalies) > 0 {
+			s.Step.Tables[i] = b.driver.withTxnNames(r)
+		}
+	}
 	s.Step.TxnNames = map[uint64]string{}
 	add := func(txn uint64) { s.Step.TxnNames[txn] = b.name(txn) }
 	add(b.subject.ID)

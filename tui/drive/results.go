@@ -10,6 +10,7 @@ import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol/repair"
+	"conclave/internal/sessionapi/substitution"
 	"conclave/repl"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -60,8 +61,9 @@ func (b *sceneBuilder) addResults(step *detail.Step) {
 func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) {
 	row.Session = sanitize(r.Session)
 	row.Statement = sanitizeTo(strings.ReplaceAll(r.Statement, "\n", " "), maxDetailLen)
-	row.Answer, row.status = answerOf(r)
-	row.Detail = b.resultDetail(r)
+	named := b.driver.withTxnNames(r)
+	row.Answer, row.status = answerOf(named)
+	row.Detail = b.resultDetail(named)
 	row.IsNew = isNew
 	row.IsTrivial = r.Begun != nil || isPlainSuccess(r)
 	// KILL, for example, is part of no transaction, even if its session has an open one.
@@ -89,7 +91,7 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) 
 	// The divider explains the subject's unknown outcome, so a row without room for Detail may just
 	// say what to do.
 	if isOutcomeUnknown && focus.ParseTxn(r.Txn) == b.subject.ID {
-		row.Advice = sanitizeTo(strings.TrimSpace(r.Error.Advice), maxDetailLen)
+		row.Advice = sanitizeTo(strings.TrimSpace(named.Error.Advice), maxDetailLen)
 	}
 	switch {
 	case len(r.Anomalies) > 0:
@@ -105,9 +107,14 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) 
 		// The statement's output, like that of WHY, is a text in the picture's place.
 		row.Answer, row.Detail = "shown above", ""
 	case r.Begun != nil && r.Error == nil:
-		row.Answer = b.name(focus.ParseTxn(r.Txn)) + " began"
+		row.Answer = b.answerOfBegin(r)
 	case r.Error == nil && b.hasWaitedForTxn(r):
 		row.Answer += ", after waiting"
+		row.IsTrivial = false
+	}
+	// The row shows the statement that has run, and outlasts the notice that explains it.
+	if substitution.IsNoted(r) && r.Error == nil {
+		row.Answer += ", in place of READ UNCOMMITTED"
 		row.IsTrivial = false
 	}
 	// The warning itself is shown only until the next line.
@@ -117,6 +124,20 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) 
 		row.IsTrivial = false
 	}
 	return row
+}
+
+func (b *sceneBuilder) answerOfBegin(r *session.Result) string {
+	return b.name(focus.ParseTxn(r.Txn)) + " began"
+}
+
+// summarize returns the answer and the detail of a result, with names for its transactions.
+func (b *sceneBuilder) summarize(r *session.Result) (answer, more string, status detail.Status) {
+	named := b.driver.withTxnNames(r)
+	answer, status = answerOf(named)
+	if r.Begun != nil && r.Error == nil {
+		answer = b.answerOfBegin(r)
+	}
+	return answer, answerDetail(named), status
 }
 
 // resultDetail returns the text beside an answer, without what another part of the screen explains.

@@ -3,6 +3,7 @@ package drive
 import (
 	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/sessionapi/substitution"
 	"conclave/repl/lang"
 )
 
@@ -139,7 +140,9 @@ func (d *Driver) runRestOfStep(stopsAt func(*activeStmt) bool) (lastSteppable *a
 				lastSteppable = stmt
 			}
 			// A note of the group before, such as "still stopped", may no longer hold.
-			d.action.notice = ""
+			if d.action.notice != substitution.Note {
+				d.action.notice = ""
+			}
 			d.execute(stmt.st, scriptStmt)
 			d.nextStmt = g.stmt + 1
 		}

@@ -9,6 +9,7 @@ import (
 	"conclave/internal/course/syllabus"
 	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/sessionapi/substitution"
 	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -36,6 +37,8 @@ type Runner struct {
 	Sessions *session.Sessions
 	config   session.Config
 	hooks    Hooks
+
+	hasSubstituted bool // a statement has run as another one
 }
 
 // New returns a runner on a new cluster. The files that its statements write are discarded.
@@ -78,7 +81,16 @@ func (r *Runner) End() []session.Failure {
 	return append(report.PassedErrors(), failures...)
 }
 
+// Notes returns what a reader of the tool's report must know of how the script has run.
+func (r *Runner) Notes() []string {
+	if !r.hasSubstituted {
+		return nil
+	}
+	return []string{substitution.Note + "."}
+}
+
 func (r *Runner) handleResult(result *session.Result) {
+	r.hasSubstituted = r.hasSubstituted || substitution.IsNoted(result)
 	sessionhook.Sessions.ReportWarnings(r.Sessions, r.config, result)
 	r.hooks.Result(result)
 }

@@ -73,7 +73,7 @@ func (r *Runner) newSagaCall(c *stmt.Client, st lang.Stmt) (*saga.Call, *result.
 	switch hasSaga := c.Saga != nil && c.Saga.Mine; {
 	case c.Txn != nil:
 		return nil, errs.New(errcode.TxnOpen, "%s is open, and a saga runs its own transactions.",
-			c.TxnName()).Advise("COMMIT or ROLLBACK it first.")
+			c.TxnID()).Advise("COMMIT or ROLLBACK it first.")
 	case isStart && hasSaga:
 		return nil, errs.New(errcode.TxnOpen, "%s has saga %s open.", c.Name, lang.Quote(c.Saga.Name)).
 			Advise("SAGA END or SAGA CANCEL it first.")

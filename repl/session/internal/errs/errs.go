@@ -4,22 +4,25 @@ package errs
 
 import (
 	"errors"
-	"fmt"
 	"strings"
 
 	"conclave/engine"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/osfile/paths"
 	"conclave/internal/protocol/repair"
+	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/text/phrase"
 	"conclave/repl/result"
 	"conclave/repl/saga"
 	"conclave/repl/sql"
 )
 
-// New returns an error with a code and a formatted message.
+// New returns an error with a code and a formatted message. A transaction is passed as a txnname.ID.
 func New(code, format string, args ...any) *result.Error {
-	return &result.Error{Code: code, Message: fmt.Sprintf(format, args...)}
+	e := &result.Error{Code: code}
+	e.Message = txnname.Sprintf(e, format, args...)
+	return e
 }
 
 // From converts any error to one with a code. An unknown error comes from the operating system: it
@@ -44,9 +47,21 @@ func From(err error) *result.Error {
 		e := &result.Error{Code: code, Message: engineErr.Message, Key: engineErr.Key,
 			Other: engineErr.Other, State: sqlerr.DiskState(engineErr)}
 		e.Advice = repair.Inherit(e, engineErr)
+		if BrokeInvariant(engineErr) { // the engine keeps no source of this message
+			txnname.Sprintf(e, "%s has committed anyway.", txnname.ID(phrase.Txn(engineErr.Txn)))
+		} else {
+			txnname.Mention(e, engineSymptom{engineErr})
+		}
 		return e
 	}
 	return &result.Error{Code: code, Message: strings.TrimSpace(err.Error())}
+}
+
+// engineSymptom is the message of an engine's error up to its faults and repairs, which a session may replace.
+type engineSymptom struct{ err *engine.Error }
+
+func (s engineSymptom) Named(names txnname.Namer) string {
+	return repair.Symptom(s.err, s.err.MessageNamed(names.Short))
 }
 
 // Symptom returns the message of an error without the faults and repairs of its moment.

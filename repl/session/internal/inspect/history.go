@@ -17,6 +17,7 @@ import (
 	"conclave/internal/text/phrase"
 	"conclave/internal/verdict/checklimit"
 	"conclave/repl/history"
+	"conclave/repl/internal/extension"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -65,6 +66,7 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 		found := result.Anomaly{
 			Name: a.Name, Cycle: a.Cycle, Words: a.Words, CommonName: a.CommonName, TextbookName: anomalyname.Of(&a),
 		}
+		*extension.SourceOf(&found) = a
 		for _, id := range a.Txns {
 			found.Txns = append(found.Txns, phrase.Txn(id))
 		}
@@ -81,7 +83,7 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 		}
 		return nil
 	}
-	err := errs.New(errcode.Anomaly, "%s", anomaliesText(x.Result.Anomalies))
+	err := errs.New(errcode.Anomaly, "%s", DescribeAnomalies(x.Result.Anomalies))
 	for i := range anomalies {
 		if in.isLostUpdate(&anomalies[i]) {
 			x.Result.Anomalies[i].CommonName = anomalyname.LostUpdate
@@ -155,8 +157,8 @@ func partialNote(txns int, first uint64) string {
 	return "from " + from + " on: no earlier history was kept"
 }
 
-// anomaliesText returns one sentence for each anomaly.
-func anomaliesText(found []result.Anomaly) string {
+// DescribeAnomalies returns one sentence for each anomaly.
+func DescribeAnomalies(found []result.Anomaly) string {
 	var sentences []string
 	for _, a := range found {
 		name := a.Name

@@ -6,10 +6,13 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/errcode"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/sessionapi/txnname"
+	"conclave/internal/text/phrase"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/backend"
+	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/stmt"
 )
@@ -28,6 +31,21 @@ type Inspector struct {
 	Cancelled func() bool             // reports whether the user has interrupted the statement
 	WriteFile func(*stmt.Call, userfile.File) *result.Error
 	TxnNames  txnname.Namer
+	LatestTxn uint64 // the latest transaction that a session has begun, or 0
+}
+
+// StatusOf returns the status of a transaction. If that does not exist, the error names the latest one,
+// because the IDs need not start at T1.
+func (in *Inspector) StatusOf(txn uint64) (engine.StatusView, *result.Error) {
+	status, cause := in.Store.Status(txn)
+	if cause == nil {
+		return status, nil
+	}
+	err := errs.From(cause)
+	if err.Code == errcode.NoSuchTxn && in.LatestTxn != 0 {
+		err.Advise("The latest transaction is %s.", phrase.TxnOf(phrase.Txn(in.LatestTxn), in.TxnNames(in.LatestTxn).Session))
+	}
+	return status, err
 }
 
 // DeadNodes returns the nodes that are not up, in order.

@@ -55,8 +55,8 @@ func (in *Inspector) findTimeline(st lang.Timeline) (*timeline.Timeline, *result
 		return nil, errs.New(errcode.NoTxn, "the trace has the start of no transaction.").
 			Advise("BEGIN one; SET trace keeps more events.")
 	}
-	if _, err := in.Store.Status(uint64(st.Txn)); err != nil {
-		return nil, errs.From(err)
+	if _, err := in.StatusOf(uint64(st.Txn)); err != nil {
+		return nil, err
 	}
 	if t := run.Around(uint64(st.Txn)); t != nil {
 		return t, nil

@@ -29,9 +29,9 @@ func (in *Inspector) Status(x *stmt.Call, st lang.Status) *result.Error {
 				Advise("STATUS T1 names one.")
 		}
 	}
-	status, err := in.Store.Status(id)
+	status, err := in.StatusOf(id)
 	if err != nil {
-		return errs.From(err)
+		return err
 	}
 	x.Result.Subject = phrase.Txn(id)
 	x.Result.Outcome = status.Outcome
@@ -141,8 +141,8 @@ func (in *Inspector) Diagram(x *stmt.Call, st lang.Diagram) *result.Error {
 				Advise("DIAGRAM T1 names one.")
 		}
 	}
-	if _, err := in.Store.Status(id); err != nil {
-		return errs.From(err)
+	if _, err := in.StatusOf(id); err != nil {
+		return err
 	}
 	x.Result.Subject = phrase.Txn(id)
 	d := diagram.OfNamed(in.Cluster.Trace(0), in.Cluster.NodeNames(), id, in.TxnNames.Short)

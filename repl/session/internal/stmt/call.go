@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
 	"conclave/repl/result"
 	"conclave/repl/saga"
@@ -89,6 +90,9 @@ type Client struct {
 	LastSagaTxn uint64       // LastTxn at the end of its latest saga statement
 	IsService   bool         // the name belongs, or once belonged, to a service
 }
+
+// TxnID is TxnName as an argument for the message of an error.
+func (c *Client) TxnID() txnname.ID { return txnname.ID(c.TxnName()) }
 
 // TxnName returns the name of the open transaction ("T4"), even if it has failed, or "".
 func (c *Client) TxnName() string {
