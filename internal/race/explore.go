@@ -64,6 +64,11 @@ func (e *environment) search(ctx context.Context, r *report.Report, holding gate
 			x.note("A transaction runs above READ COMMITTED. There the embedded cluster prevents some anomalies " +
 				"that PostgreSQL allows, so the verdict needs --upstream.")
 		}
+		if create := strings.Join(strings.Fields(x.runner.racingCreate), " "); create != "" {
+			x.note("\"%s\" waited for another transaction that created the same object, and was then skipped. "+
+				"In PostgreSQL it can fail with 23505, so the verdict needs --upstream. To avoid that error, take an "+
+				"advisory lock first, or create the object in a migration.", phrase.Cut(create, 60))
+		}
 		for _, t := range e.db.Tables() {
 			if e.isPolled(t) {
 				r.Ignored[outcome.Varying] = append(r.Ignored[outcome.Varying], t.Name)

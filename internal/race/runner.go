@@ -1,6 +1,7 @@
 package race
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -81,6 +82,8 @@ type runner struct {
 	hasSeenFixedSnapshot bool     // one of its runs has had a transaction above READ COMMITTED
 	hasNewParallelSteps  bool     // one of its runs has added to timing.parallel
 	watched              []string // the commands of the previous run, if the gate is watching for their late steps
+	// racingCreate is the first CREATE ... IF NOT EXISTS of its runs that has waited for another creator, or "".
+	racingCreate string
 }
 
 // run runs a schedule, and then restores the initial state.
@@ -119,6 +122,7 @@ func (r *runner) run(ctx context.Context, schedule search.Schedule, mode runMode
 		err = s.drain(ctx)
 	}
 	s.finish()
+	r.racingCreate = cmp.Or(r.racingCreate, r.db.TakeRacingCreate())
 	if err == nil && schedule.Fault == "" && r.hasAppFailed() {
 		err = r.appError()
 	}

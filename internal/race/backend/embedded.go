@@ -126,6 +126,15 @@ func decodeRow(t *sqlschema.Table, key, value string) (row outcome.Row) {
 // InitialKeys returns the keys of the initial state. The back end must be the embedded cluster.
 func (b *Backend) InitialKeys() map[string]string { return b.server.(*embedded).saved }
 
+// TakeRacingCreate is DB.TakeRacingCreate of the embedded cluster. It returns "" on PostgreSQL, where such a
+// statement fails.
+func (b *Backend) TakeRacingCreate() string {
+	if e, isEmbedded := b.server.(*embedded); isEmbedded {
+		return e.db.TakeRacingCreate()
+	}
+	return ""
+}
+
 func (e *embedded) restore(context.Context, *Backend, bool) error { return e.db.SetValues(e.saved) }
 
 func (e *embedded) Footprint(r *gate.Request) (f search.Footprint) {

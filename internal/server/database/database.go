@@ -104,6 +104,8 @@ type DB struct {
 	disk     diskWatch
 	accesses map[uint32][]Access // by Conn.ID; nil until RecordAccesses
 	written  map[string]bool     // the keys of their writes
+	// racingCreate is the result of the next TakeRacingCreate.
+	racingCreate string
 }
 
 // Open starts a cluster and initializes it.

@@ -92,9 +92,13 @@ func (c *Conn) Run(call *exec.Call, text string) (*exec.Answer, *sqlerr.Error) {
 	c.hasRun = true
 	c.initJob(&r.Job, call)
 	r.Poller, r.Plans, r.Now = c, c.db.plans, types.OfTime(c.activeAt).N
+	createsAbsentObject := c.db.accesses != nil && exec.CreatesAbsentObject(r.Job)
 	err := c.clientError(c.runJob(r))
 	c.SQL.Memory.Free(&c.runCharge)
 	if err == nil {
+		if isSkipped := len(r.Notices) > 0; createsAbsentObject && isSkipped {
+			c.db.racingCreate = text
+		}
 		effect := effectOf(r.Statement)
 		kind := c.log.Record(fault.Statement{
 			Text: text, Args: call.Args, Effect: effect, Rows: max(r.Count, len(r.Rows)),

@@ -151,6 +151,15 @@ func (db *DB) TakeAccesses(id uint32) []Access {
 	return db.accesses[id]
 }
 
+// TakeRacingCreate returns the latest CREATE ... IF NOT EXISTS since the last call that has waited for another
+// creator of its object, and was then skipped. It returns "" if there is none, or without RecordAccesses.
+func (db *DB) TakeRacingCreate() (text string) {
+	db.lock()
+	defer db.unlock()
+	text, db.racingCreate = db.racingCreate, ""
+	return text
+}
+
 func (c *Conn) recordAccess(op *engine.Op, inSideTxn bool) {
 	a := Access{From: op.Key, IsWrite: op.Lock == engine.Exclusive}
 	switch {

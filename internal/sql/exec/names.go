@@ -139,6 +139,36 @@ func StoredNameOfNew(j Job, n parse.Name) string {
 	return schema.PrefixOf(r.Env.Database, name) + n.Is
 }
 
+// CreatesAbsentObject reports whether a job is a CREATE ... IF NOT EXISTS whose name is free now. If the
+// statement is skipped all the same, a concurrent transaction has created the object.
+func CreatesAbsentObject(j Job) bool {
+	st := j.Statement
+	if st.Definition == nil || !st.If || !strings.HasPrefix(st.Command, "CREATE") {
+		return false
+	}
+	names := inspect(j).names()
+	if st.Kind == parse.CreateIndex {
+		t := names.peek(names.locate(st.Table))
+		return t == nil || !names.isTaken(t.Prefix, st.Index.Is)
+	}
+	name := st.Table
+	if o := parse.ObjectOf(st); o != nil {
+		name = st.Names[0]
+		if o.Class == parse.ClassSchema {
+			return !names.hasSchema(name.Is)
+		}
+	}
+	schemaName, err := names.creationSchema(name)
+	return err != nil || !names.isTaken(schema.PrefixOf(j.Env.Database, schemaName), name.Is)
+}
+
+// isTaken reports whether an object, an index or the sequence of a column has a name in the schema with a prefix.
+func (c resolver) isTaken(prefix, name string) bool {
+	return slices.ContainsFunc(c.exec.allObjects(), func(t *schema.Table) bool {
+		return t.Prefix == prefix && (t.LocalName() == name || slices.Contains(schema.RelationsOf(t), name))
+	})
+}
+
 // Table implements bind.Catalog.
 func (c resolver) Table(name parse.Name) (*schema.Table, *sqlerr.Error) {
 	switch t := c.exec.object(c.locate(name)); {
