@@ -1,10 +1,12 @@
 package catalog
 
 import (
+	"cmp"
 	"slices"
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/sql/parse"
 	"conclave/internal/sql/schema"
 )
 
@@ -325,7 +327,14 @@ func CheckTable(c *Catalog, t *Txn, table string) error {
 // conflictError returns the error of a transaction whose access a conflicts.
 func (c *Catalog) conflictError(a *access) error {
 	format := "another transaction changed %s, or referenced it, while this one was changing the table."
+	object := cmp.Or(c.lookCommitted(a.name), a.table)
+	isObjectChange := a.kind == schemaWrite && object != nil && !object.IsTable()
 	switch {
+	// A statement that makes an object depend on a type or a schema has the effect writesRows on that.
+	case isObjectChange && c.hasChanged(a.name, writesRows, a.since):
+		format = "another transaction began to use the " + object.Noun() + " %s while this one was altering or dropping it."
+	case isObjectChange:
+		format = "another transaction changed the " + object.Noun() + " %s while this one was altering or dropping it."
 	case c.overlapsValidation(a):
 	case a.change.Effects == MissesChildren:
 		format = "another transaction added or changed a foreign key that references a row of %s that this one removes."
@@ -338,5 +347,9 @@ func (c *Catalog) conflictError(a *access) error {
 	case c.hasChanged(a.name, a.conflicting&(writesRows|UpdatesRows), a.since):
 		format = "another transaction wrote rows of %s that this change of the table did not see."
 	}
-	return view.Errorf(engine.ErrConflict, format, FormatStored(c, a.name))
+	name := FormatStored(c, a.name)
+	if object.Is(parse.ClassSchema) {
+		name = schema.FormatName(object.LocalName())
+	}
+	return view.Errorf(engine.ErrConflict, format, name)
 }
