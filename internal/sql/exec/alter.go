@@ -389,6 +389,11 @@ func (d *definer) validateReference(child *schema.Table, fk *schema.ForeignKey,
 
 // checkChildren fails if the edit breaks a foreign key of another table. CASCADE drops that key.
 func (d *definer) checkChildren(e *edit) {
+	// An edit that keeps the referenced keys reads every child, and neither locks nor refuses one in between.
+	hasChildren := e.before != nil && len(e.before.Children) > 0
+	if hasChildren && e.after != nil && !e.rewrites && e.droppedKeyColumns() == nil {
+		d.loadObjects(e.before.Children)
+	}
 	for i := 0; e.before != nil && i < len(e.before.Children) && !d.halted; i++ {
 		name := e.before.Children[i]
 		child := d.table(name)

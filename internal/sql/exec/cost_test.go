@@ -11,6 +11,7 @@ import (
 	"conclave/internal/sql/parse"
 	"conclave/internal/sql/sqlerr"
 	"conclave/repl/golden"
+	"conclave/repl/session"
 )
 
 // meter counts the work of a statement. It is the statement's host, as a server's connection is.
@@ -141,5 +142,26 @@ func TestReverseReadStaysInItsTable(t *testing.T) {
 		if got, _ := measure(others + query); !strings.HasSuffix(got, want) {
 			t.Errorf("%s => %s, want %s", query, got, want)
 		}
+	}
+}
+
+// Each new child changes the descriptor of its parent, and reads those of the earlier children. Twice the children may
+// therefore cost four times as much, but no more. Allocations stand for the time.
+func TestCostOfManyChildrenInOneTransaction(t *testing.T) {
+	allocations := func(numChildren int) float64 {
+		script := "CREATE TABLE p (id INT PRIMARY KEY); BEGIN;"
+		for i := range numChildren {
+			script += fmt.Sprintf("CREATE TABLE c%d (id INT PRIMARY KEY REFERENCES p);", i)
+		}
+		return testing.AllocsPerRun(1, func() {
+			s := newSessions(t, session.Config{})
+			execLine(t, s, script+"COMMIT")
+			if failures := s.Failures(); len(failures) > 0 {
+				t.Fatal(failures)
+			}
+		})
+	}
+	if few, many := allocations(40), allocations(80); many > 4*few {
+		t.Errorf("40 children take %.0f allocations, and 80 take %.0f", few, many)
 	}
 }

@@ -83,6 +83,19 @@ func (r *Executor) object(name string) *schema.Table {
 	return t
 }
 
+// loadObjects queues the reads that object would make for each name, as one batch. The step then starts
+// again once, instead of once for each name.
+func (r *Executor) loadObjects(names []string) {
+	if r.halted {
+		return
+	}
+	for _, name := range names {
+		r.object(name)
+		r.halted = false // a halted run would queue no further read
+	}
+	r.halted = len(r.ops) > 0
+}
+
 // takeDescriptor takes the result of the read of a descriptor. A read that has waited for the commit
 // of a schema change returns the old schema. Under READ COMMITTED the rows are read at a later
 // snapshot, so they need the new one.
