@@ -176,7 +176,7 @@ func (c resolver) Table(name parse.Name) (*schema.Table, *sqlerr.Error) {
 		return t, nil
 	case c.exec.halted: // a placeholder error: binding is retried after the descriptor is read
 		return nil, new(sqlerr.Error)
-	case t.Is(parse.ClassSequence):
+	case t.Is(parse.ClassSequence), c.exec.Env.NamesUnsupportedFeatures() && c.isSequence(name):
 		return nil, sqlerr.Unsupported("a sequence as a table").At(name.Pos).
 			Advise("pg_sequences lists the sequences.")
 	}
@@ -243,6 +243,12 @@ func (c resolver) knownSequence(name parse.Name) (renamed *schema.Table, column 
 		}
 	}
 	return renamed, column
+}
+
+// isSequence reports whether a name stands for a sequence, which may be that of a column.
+func (c resolver) isSequence(name parse.Name) bool {
+	owner, _ := c.knownSequence(name)
+	return owner != nil
 }
 
 // indexOwner returns the stored name of the table that has the named index, or "".

@@ -114,15 +114,13 @@ func (d *definer) placeCounters(e *edit, others namespace) {
 		if col.Sequence == nil || col.Hidden {
 			continue
 		}
-		var old *schema.Column
-		if c := e.sourceOf(col); c >= 0 && source.Columns[c].Sequence != nil {
-			old = &source.Columns[c]
-		}
+		old, isContinued := d.continuedSequence(e, col)
 		switch {
-		case old != nil && source.CounterOf(old) == t.CounterOf(col):
-		case old != nil && d.Env.KeepsSequenceIdentity() && t.IsTable():
+		case isContinued && source.CounterOf(old.col()) == t.CounterOf(col):
+		case isContinued && d.Env.KeepsSequenceIdentity() && t.IsTable():
 			editSequence(col, func(s *schema.Sequence) {
-				s.Name, s.Counter = source.SequenceName(old), source.CounterOf(old)
+				s.Name = old.name()
+				s.Counter = source.CounterOf(old.col())
 			})
 		default:
 			placed = append(placed, col)
@@ -231,7 +229,7 @@ func (d *definer) fitGeneratedNames(e *edit, others namespace) {
 		if col.Sequence == nil || col.Hidden || col.Sequence.Name != "" {
 			continue
 		}
-		if c := e.sourceOf(col); c < 0 || source.Columns[c].Sequence == nil {
+		if _, isContinued := d.continuedSequence(e, col); !isContinued {
 			if name := fit(t.SequenceName(col)); name != t.SequenceName(col) {
 				editSequence(col, func(s *schema.Sequence) { s.Name = name })
 			}

@@ -21,9 +21,12 @@ func (d *definer) recordCounters(e *edit) {
 		return
 	}
 	for _, old := range sequencesOf(e.source()) {
+		if d.detachmentOf(old) != nil {
+			continue
+		}
 		if col := e.successorOf(old.column); col != nil && col.Sequence != nil {
 			d.recordCounter(e, old, col)
-		} else if d.detachmentOf(old) == nil {
+		} else {
 			catalog.Discontinued(d.Catalog, d.Txn, old.key())
 		}
 	}

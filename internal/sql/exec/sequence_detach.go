@@ -10,8 +10,9 @@ import (
 )
 
 // The sequence of a column is detached (see schema.Detached) when OWNED BY gives it to another column, or
-// when its column stops drawing from it directly while a default or a check still names it. This file
-// decides when that happens, and when a sequence that is an object goes with its owner or its last user.
+// when its column stops drawing from it directly. A connection then always keeps the sequence of a SERIAL,
+// as PostgreSQL does. Any other sequence stays only while a default or a check names it. This file decides
+// when a sequence is detached, and when a sequence that is an object goes with its owner or its last user.
 
 // detach adds the edit that creates the sequence of a column as an object. It returns nil if the run
 // is halted.
@@ -58,7 +59,7 @@ func (d *definer) givesAway(s sequenceRef, o *parse.SequenceOptions) bool {
 }
 
 // detachSequences detaches each sequence that loses its column, or its place as the column's default, and
-// is still used. A connection cannot drop a column with such a sequence, as in PostgreSQL; a script can.
+// is still needed. A connection cannot drop a column with such a sequence, as in PostgreSQL; a script can.
 func (d *definer) detachSequences() {
 	for _, e := range slices.Clone(d.edits) {
 		if !e.before.IsTable() || d.isMoved(e) {
@@ -68,6 +69,10 @@ func (d *definer) detachSequences() {
 			col := e.successorOf(s.column)
 			switch {
 			case d.halted || d.detachmentOf(s) != nil || e.droppedSequences[s.col().Name]:
+			case col != nil && d.staysWithColumn(s, col):
+				if detached := d.detach(s); detached != nil {
+					schema.SetLifetime(detached.after, parse.WhileOwned)
+				}
 			case col != nil && col.Sequence == nil && d.usersOf(s, schema.SequencesMentionedIn) != nil:
 				d.detach(s)
 			case col == nil && !d.Env.KeepsSequenceIdentity() && d.mayOutliveOwner(s):
@@ -77,6 +82,26 @@ func (d *definer) detachSequences() {
 			}
 		}
 	}
+}
+
+// staysWithColumn reports whether a connection has taken the default of a SERIAL away. col is what the
+// column has become, and may be an identity column by now.
+func (d *definer) staysWithColumn(s sequenceRef, col *schema.Column) bool {
+	if !d.Env.KeepsSequenceIdentity() || isIdentity(s.col()) {
+		return false
+	}
+	hasLostDefault := col.Sequence == nil || isIdentity(col)
+	// A type, or a table of a script, can have the name that the sequence would need as an object.
+	return hasLostDefault && d.names().peek(s.table.Prefix+s.name()) == nil
+}
+
+// continuedSequence returns the sequence that a column of an edit had before the statement, and still has.
+func (d *definer) continuedSequence(e *edit, col *schema.Column) (old sequenceRef, exists bool) {
+	old = sequenceRef{e.source(), e.sourceOf(col)}
+	if old.column < 0 || old.col().Sequence == nil || d.detachmentOf(old) != nil {
+		return sequenceRef{}, false
+	}
+	return old, true
 }
 
 // mayOutliveOwner reports whether a sequence has users, and the statement does not ask to drop those.

@@ -187,10 +187,9 @@ func (d *definer) followRename(s sequenceRef, t *schema.Table, col *schema.Colum
 // still needs that name. For a connection, fitGeneratedNames has already avoided all but first names.
 func (d *definer) numberSequences(e *edit, others namespace) {
 	for _, s := range sequencesOf(e.after) {
-		var old sequenceRef
+		old, isContinued := d.continuedSequence(e, s.col())
 		isGenerated := s.col().Sequence.Name == ""
-		if c := e.sourceOf(s.col()); c >= 0 && e.source().Columns[c].Sequence != nil {
-			old = sequenceRef{e.source(), c}
+		if isContinued {
 			isRenamed := old.table.Name != e.name || old.col().Name != s.col().Name
 			isGenerated = isRenamed && !d.Env.KeepsSequenceIdentity()
 		}
