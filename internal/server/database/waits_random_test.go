@@ -54,8 +54,18 @@ func (g waitingGenerator) change(txn int) string {
 	)
 }
 
-// run runs random transactions. It returns the result of CHECK, and whether they are serializable.
-func (g waitingGenerator) run(store sqlStore) (search enginehook.Search, isSerial bool, log string) {
+// waitingRun is the record of some random transactions.
+type waitingRun struct {
+	log string
+	// search is the result of CHECK.
+	search enginehook.Search
+	// isSerial is set if a serial order explains the results.
+	isSerial bool
+	// hasMissedPartner is the result of missesNewPartner.
+	hasMissedPartner bool
+}
+
+func (g waitingGenerator) run(store sqlStore) (run waitingRun) {
 	create, fill := g.setup()
 	store.run("a", create+"; "+fill)
 	var clients [][]*sqlTxn
@@ -67,12 +77,33 @@ func (g waitingGenerator) run(store sqlStore) (search enginehook.Search, isSeria
 		}
 		clients = append(clients, []*sqlTxn{newTxn(store.beginReadCommitted, g.withNumbers(body))})
 	}
-	log = create + "; " + fill + ";\n" + interleave(store, g.Rand, clients, func() {})
-	search = enginehook.Engine.Search(store.cluster, engine.CheckSerializable)
+	run.log = create + "; " + fill + ";\n" + interleave(store, g.Rand, clients, func() {})
+	run.search = enginehook.Engine.Search(store.cluster, engine.CheckSerializable)
+	committed := slices.DeleteFunc(slices.Concat(clients...), func(txn *sqlTxn) bool { return txn.hasFailed })
+	run.hasMissedPartner = slices.ContainsFunc(committed, func(txn *sqlTxn) bool { return missesNewPartner(store, txn) })
 	final := store.run("a", selectRU)
 	store.run("a", store.begin+"; DELETE FROM r; DELETE FROM u; "+fill)
-	committed := slices.DeleteFunc(slices.Concat(clients...), func(txn *sqlTxn) bool { return txn.hasFailed })
-	return search, isSerializable(store, committed, final), log
+	run.isSerial = isSerializable(store, committed, final)
+	return run
+}
+
+// missesNewPartner reports whether an UPDATE with NOT EXISTS has waited, and has then written a row that its condition
+// now rejects. As in PostgreSQL, a connection does not look again for the partner of a row that had none.
+func missesNewPartner(store sqlStore, txn *sqlTxn) bool {
+	for i, statement := range txn.statements {
+		_, subquery, hasNotExists := strings.Cut(statement, " WHERE NOT EXISTS ")
+		if !hasNotExists || !slices.Contains(txn.waited, statement) || txn.results[i] == "" {
+			continue
+		}
+		subquery, _, _ = strings.Cut(subquery, " RETURNING ")
+		rejected := strings.Split(store.run("a", "SELECT id FROM r WHERE EXISTS "+subquery), ",")
+		for _, row := range strings.Split(txn.results[i], ",") {
+			if id, _, _ := strings.Cut(row, "|"); slices.Contains(rejected, id) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // CHECK SERIALIZABLE fails for nearly every run that no serial order explains. It only warns of a few.
@@ -82,12 +113,12 @@ func TestCheckJudgesRandomWaits(t *testing.T) {
 		counts := map[checkVerdict]int{}
 		for seed := range numRuns {
 			withStore(t, func(store sqlStore) {
-				search, isSerial, log := waitingGenerator{lockingGenerator{newScriptGenerator(seed)}}.run(store)
-				counts[verdictOf(search)]++
+				run := waitingGenerator{lockingGenerator{newScriptGenerator(seed)}}.run(store)
+				counts[verdictOf(run.search)]++
 				// CHECK does not compare a row that has changed during a wait with other partners.
-				mayChangePartner := strings.Contains(log, "SET g = ") || strings.Contains(log, "NOT EXISTS")
-				if verdictOf(search) == passes && !isSerial && !mayChangePartner {
-					t.Errorf("%s, seed %d: CHECK passes, but no serial order explains\n%s", name, seed, log)
+				mayChangePartner := strings.Contains(run.log, "SET g = ") || (name == "server" && run.hasMissedPartner)
+				if verdictOf(run.search) == passes && !run.isSerial && !mayChangePartner {
+					t.Errorf("%s, seed %d: CHECK passes, but no serial order explains\n%s", name, seed, run.log)
 				}
 			})
 		}
