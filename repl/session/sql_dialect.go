@@ -29,7 +29,7 @@ import (
 //	the snapshot is taken at the first statement    conn.Conn.PrepareRun
 //	an error aborts the transaction                 client.applyToBlock, query.Next
 //	FOR UPDATE outside a transaction                exec.Executor.begin
-//	table locks                                     exec/tablelocks.go
+//	table locks                                     exec/lock_tables.go
 //	ROLLBACK TO releases locks                      Sessions.dispatch
 //	placement of new tables                         placement.Placer.Spread
 //	LOCK t and DELETE FROM are SQL                  Sessions.readAsSQL, lang.Parser

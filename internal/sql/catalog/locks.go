@@ -6,7 +6,7 @@ import (
 	"conclave/engine"
 )
 
-// The store holds the table locks (exec/tablelocks.go). The catalog remembers them, so that a
+// The store holds the table locks (exec/lock_tables.go). The catalog remembers them, so that a
 // statement need not ask the store for a lock that it holds, or that no other transaction wants.
 
 // tableLock is a lock on a key that stands for a table.

@@ -18,7 +18,7 @@ import (
 // A schema change has two parts. This file computes the new descriptors: a descriptor is a table's
 // schema, stored as SQL text under the table's name. To lock or read one, the run halts until that
 // key operation is done, and define then starts again from the beginning. In the second part,
-// migrate.go rewrites the rows and index entries to match.
+// ddl_migrate.go rewrites the rows and index entries to match.
 
 // definer computes the edits of a statement that works on whole tables: DDL, TRUNCATE or LOCK TABLE.
 type definer struct {

@@ -6,7 +6,7 @@
 //
 // Run, Job and Answer are released through aliases in repl/sql, so their exported names are frozen.
 // The work is done by an Executor, which hands schema changes to a definer (ddl.go) and a migrator
-// (migrate.go), and EXPLAIN to an explainer (explain.go).
+// (ddl_migrate.go), and EXPLAIN to an explainer (explain.go).
 //
 // Rows come from a tree of operators. One that needs keys queues their reads and halts the run;
 // each operator above it keeps its place and returns. When the results are there, the root is asked
@@ -17,6 +17,22 @@
 //
 //	prepare ─▸ pull rows ─▸ validate ─▸ apply ─▸ enforce foreign keys ─▸ finish
 //	                           ▴──────── cascade ──────────┘
+//
+// # Files
+//
+// The name of a file starts with its subject. The subjects share the state of the Executor, which is why they
+// are one package.
+//
+//	run       the steps of a statement, its host, and how it finds names, tables and plans
+//	query     the operators that return rows: scans, joins, groups, sorts and subqueries
+//	eval      expressions
+//	write     INSERT, UPDATE, DELETE and COPY, with their constraints and foreign keys
+//	lock      table, row and advisory locks, and the recheck of a row after a wait
+//	ddl       schema changes: the new descriptors, and the migration of rows
+//	sequence  draws from sequences, and the DDL on them
+//	commit    what a statement records for COMMIT, and its validation (docs/internals/schema-changes.md)
+//	check     which changes of the rows that a statement has read matter to CHECK
+//	explain   EXPLAIN and TABLES
 package exec
 
 import (

@@ -169,7 +169,7 @@ const sharedStatements = `INSERT INTO c VALUES (1, 1, 2), (2, 3, NULL); DELETE F
 	INSERT INTO t VALUES (2, 5), (4, 5) ON CONFLICT (id) DO UPDATE SET n = 5`
 
 // The golden file has the operations that keep foreign keys and snapshots valid on a store that
-// other processes share. internal/sql/exec/guards.go explains them.
+// other processes share. internal/sql/exec/write_guards.go explains them.
 func TestOperationsOnSharedStores(t *testing.T) {
 	var b strings.Builder
 	for _, store := range []struct {

@@ -29,7 +29,7 @@
 // that give at most one row. If a condition narrows an index of the right table, the first 200 left
 // rows look up their matches; otherwise the right side is read into a hash table. Without an
 // equality the lookups go on, unless the right side has at most 100 rows. A correlated
-// subquery changes to a copy of its table once that is cheaper (exec/copies.go).
+// subquery changes to a copy of its table once that is cheaper (exec/query_table_copy.go).
 //
 // # Plans for large tables
 //
@@ -38,11 +38,11 @@
 //   - If several indexes fit, it counts their entries in growing steps, and uses the one with the
 //     fewest. With a LIMIT and over 1,024 entries in each, it uses one that gives the order.
 //   - If 128 rows or more match in a secondary index, it also scans the table, and takes the rows from
-//     whichever of the two ends first. It scans for matches that lie close together (exec/sweep.go).
+//     whichever of the two ends first. It scans for matches that lie close together (exec/query_sweep.go).
 //   - A SELECT without locks that reads 32 entries or more of an index takes its rows from them,
-//     if they have all the columns that it needs (exec/indexonly.go). These columns must be
+//     if they have all the columns that it needs (exec/query_index_only.go). These columns must be
 //     integers, text, booleans, UUIDs or dates.
-//   - It reads an index on a string in the exact order of the strings (exec/walk_strings.go).
+//   - It reads an index on a string in the exact order of the strings (exec/query_walk_strings.go).
 //   - When it reads a secondary index in order, it gets the rows in batches that grow from one.
 //   - It merges the spans of an IN in the order of their index.
 //   - Of two tables it reads the second first, if the matches in the first can then be looked up.

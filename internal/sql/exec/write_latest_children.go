@@ -11,7 +11,7 @@ import (
 )
 
 // A transaction with a fixed snapshot that removes a parent also looks for children among the latest
-// committed rows, in a separate transaction (references.go). Those rows are stored under the latest
+// committed rows, in a separate transaction (write_foreign_keys.go). Those rows are stored under the latest
 // committed schema, whose columns, indexes and foreign keys may differ from those in the snapshot.
 
 // latestSearch is the state of that search.

@@ -51,7 +51,7 @@ type Executor struct {
 	sequences   sequenceState
 	advisory    advisoryState
 	ddl         *definer // nil unless the statement works on whole tables
-	// copying is nil unless the statement stores rows that may still change; see copied_rows.go.
+	// copying is nil unless the statement stores rows that may still change; see commit_copied_rows.go.
 	copying *copying
 
 	// inline provides the initial slice storage, so a single-row statement allocates little.

@@ -10,7 +10,7 @@ import (
 	"conclave/internal/sql/types"
 )
 
-// references.go describes how the guard of a parent row keeps a foreign key valid on the simulated
+// write_foreign_keys.go describes how the guard of a parent row keeps a foreign key valid on the simulated
 // cluster. The shared stores need more:
 //
 //   - PostgreSQL keeps no trace of the deletion of a key without a value, so a transaction with an

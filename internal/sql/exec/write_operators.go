@@ -15,7 +15,7 @@ import (
 )
 
 // The operators of INSERT, UPDATE and DELETE, and COPY. They only collect row changes, which
-// write.go applies afterwards. operators.go has their contract.
+// write.go applies afterwards. query_operators.go has their contract.
 
 var verbs = [...]string{parse.Insert: "inserted", parse.Update: "updated", parse.Delete: "deleted"}
 

@@ -21,7 +21,7 @@ import (
 //
 // Above READ COMMITTED, the one that waited has a snapshot from before the other's commit. If it
 // writes the child, it gets CONFLICT because the guard was written. If it removes the parent, it
-// finds the new child by also reading the latest committed rows. guards.go has the operations on
+// finds the new child by also reading the latest committed rows. write_guards.go has the operations on
 // guards.
 
 // referenceTask enforces one foreign key for a list of changes.

@@ -12,7 +12,7 @@ import (
 	"conclave/internal/sql/schema"
 )
 
-// The operators that scan a table and lock its rows. operators.go has their contract.
+// The operators that scan a table and lock its rows. query_operators.go has their contract.
 
 // scan returns the rows of a table that match a filter.
 type scan struct {

@@ -11,7 +11,7 @@ import (
 	"conclave/internal/sql/types"
 )
 
-// The operators for aggregates and for set-returning functions. operators.go has their contract.
+// The operators for aggregates and for set-returning functions. query_operators.go has their contract.
 
 // group computes GROUP BY and the aggregates.
 type group struct {

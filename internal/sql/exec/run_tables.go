@@ -28,7 +28,7 @@ type tableState struct {
 	// targetSince is the result of catalog.SinceOfWriter, if the statement has waited for a change of the
 	// schema of target. Otherwise it is 0.
 	targetSince uint64
-	// outdated is a schema with which the statement has read rows of a later one, or nil; see outdated.go.
+	// outdated is a schema with which the statement has read rows of a later one, or nil; see run_outdated.go.
 	outdated *schema.Table
 	// hasMisread is set if the result of the statement may depend on the difference.
 	hasMisread bool

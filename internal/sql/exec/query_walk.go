@@ -37,7 +37,7 @@ type walkPart struct {
 	span  schema.Span
 	pairs []engine.Pair
 	// unsortedFrom is 0 if the keys of the span sort as their values do. Otherwise it is the offset in
-	// the keys from which on their strings may be out of order; see walk_strings.go.
+	// the keys from which on their strings may be out of order; see query_walk_strings.go.
 	unsortedFrom int
 }
 
