@@ -15,7 +15,7 @@ import (
 // have an entry for each row, and TRUNCATE must delete the entries of each index. So each access
 // records its effects on a table, and which effects of other transactions would invalidate it. Of two
 // transactions that conflict in this way, the first to commit wins, unless the data shows that the overlap
-// is harmless (validation.go).
+// is harmless (validation.go). docs/internals/schema-changes.md has the design.
 
 // Effects is a set of things that a transaction does to a table.
 type Effects uint32

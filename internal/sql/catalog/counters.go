@@ -10,6 +10,16 @@ import (
 // and the descriptor, which has the start and the increment. DDL changes both in its own transaction.
 // This file has what keeps a count from being combined with the wrong descriptor, and continuation.go
 // what keeps a draw from being lost to DDL. On a simulated cluster neither sends a message.
+//
+// Together with restarts.go, they give these results:
+//
+//   - A renamed sequence goes on after the values that others draw until the COMMIT.
+//   - A transaction that alters a sequence, or draws from one that it has renamed, either makes other draws wait,
+//     or fails with CONFLICT if it would repeat their values. If it has begun to commit, the draw fails instead.
+//   - A RESTART at a later value than the first fails if a concurrent change would make it give another.
+//   - A writer fails if the counter of its SERIAL has been dropped, or moved by a script's RENAME, since its
+//     snapshot, or if it draws a key that it still sees after TRUNCATE RESTART IDENTITY.
+//   - If waiting draws and locks form a cycle, the statement that closes it fails with DEADLOCK.
 
 // counterState is what DDL has done to one counter.
 type counterState struct {

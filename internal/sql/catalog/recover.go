@@ -14,6 +14,7 @@ import (
 //
 // The effects of a prepared transaction (conflicts.go) are not stored, so they are inferred from the keys
 // that it writes. Where those are ambiguous, it is assumed to have each effect that only DDL conflicts with.
+// So a TRUNCATE counts as a DELETE that removes parents, and a change to the same type as an UPDATE.
 
 // possibleSchemaEffects is what a transaction that writes a descriptor may also have done to the table.
 const possibleSchemaEffects = DropsKey | ConvertsRows | WritesNulls | ChecksRows | ChecksNulls | MovesRows |
