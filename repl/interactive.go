@@ -219,6 +219,10 @@ func (p *promptLoop) runInterruptibly(runLine func()) {
 // interruptLine handles Ctrl-C at the prompt: it interrupts only the running line.
 func (p *promptLoop) interruptLine() {
 	if !p.running.Load() {
+		// Between two lines, conclave connect may wait for its server, as it does at the start and at the end.
+		if p.remote != nil && p.remote.interruptLine() {
+			return
+		}
 		// The terminal has discarded the typed line, so the prompt must be printed again.
 		p.tty.Dropped()
 		return

@@ -30,7 +30,7 @@ import (
 type remoteSession interface {
 	standing() session.Standing
 	refusePaste(stmts []lang.Statement)
-	// interruptLine ends the wait of the running line, and reports whether there is such a line.
+	// interruptLine ends the wait for the server, and reports whether there is such a wait.
 	interruptLine() bool
 }
 
@@ -39,8 +39,8 @@ type remoteRunner struct {
 	*runner
 	conn      remote.Conn
 	status    remote.Status
-	isRunning atomic.Bool
-	isLost    bool // the connection has ended
+	isRunning atomic.Bool // a request is in flight
+	isLost    bool        // the connection has ended
 
 	// lineNo is the number of the running line. unfinished has those of its statements that may yet take
 	// effect, and have no final result.
@@ -92,6 +92,8 @@ func (r *remoteRunner) serveKeyboard() {
 	p.openHistory()
 	p.loop(func(entry input.Entry) bool {
 		p.runInterruptibly(func() { r.runEntry(entry) })
+		// A Ctrl-Z that was typed during a wait would stop the terminal now, with the lock that it has just got.
+		terminalHooks.IgnoreTypedAheadSuspend(r.tty)
 		return r.canContinue()
 	})
 	r.interrupted.Store(false) // interrupting a line does not affect the exit code
@@ -157,9 +159,7 @@ func (r *remoteRunner) runEntry(entry input.Entry) {
 	r.unfinished = entry.Stmts
 	r.hasLineSucceeded = false
 	r.lineNote = ""
-	r.isRunning.Store(true)
 	r.exchange(remote.Run, entry.Text, r.receiveForLine)
-	r.isRunning.Store(false)
 	r.unfinished = nil
 	if r.interrupted.Load() && r.tty != nil {
 		terminalHooks.DiscardTypeahead(r.tty)
@@ -240,16 +240,36 @@ func (r *remoteRunner) exchange(kind remote.Kind, line string, receive func(*rem
 	request := &remote.Request{
 		Kind: kind, Line: []byte(line), IsTyped: r.tty != nil, Paste: r.paste.id, Display: r.display(),
 	}
+	request.Quits = kind == remote.End || (len(r.unfinished) > 0 && isA[lang.Quit](r.unfinished[0]))
+	if r.tty != nil {
+		request.OnSilence = r.noteSilence
+	}
+	r.isRunning.Store(true)
 	loss := r.conn.Exchange(request, func(reply *remote.Reply) {
 		r.status = reply.Status
 		r.fix = reply.Status.Fix
 		receive(reply)
 	})
+	r.isRunning.Store(false)
 	r.isLost = loss != nil
 	hasNothingToLose := kind == remote.End && r.status.Txn == ""
-	if r.isLost && !hasNothingToLose {
+	switch {
+	case !r.isLost, hasNothingToLose:
+	case request.Quits && loss.HasGivenUp:
+		if txn := r.status.Txn; txn != "" {
+			r.note(fmt.Sprintf("%s has not answered: it rolls %s back when it notices that this terminal has ended",
+				r.conn.Address(), txn))
+		}
+	default:
 		r.reportLoss(loss)
 	}
+}
+
+// noteSilence tells the user of a statement that has had no reply.
+func (r *remoteRunner) noteSilence() {
+	r.note(fmt.Sprintf("no answer from %s for %s: still waiting, and Ctrl-C gives up",
+		r.conn.Address(), remote.SilenceTimeout))
+	r.out.flush()
 }
 
 func (r *remoteRunner) display() remote.Display {
@@ -273,7 +293,11 @@ func (r *remoteRunner) reportLoss(loss *remote.Loss) {
 	case loss.WasSent && mayCommit(r.unfinished, txn != ""):
 		e.Code = errcode.OutcomeUnknown
 		e.Message += ", so " + cmp.Or(txn, "the write") + " may or may not have committed."
-		e.Advise("Connect again, and read its keys before you retry.")
+		// The server frees a terminal's name when it will run no more of that terminal's requests.
+		e.Advise("It can still commit while the server has the terminal %s, so until then a read proves nothing. "+
+			"Connect again with --as %[1]s. Once you get that name, read the keys before you retry.", r.status.Session)
+	case txn != "" && loss.HasGivenUp:
+		e.Message += ", so " + txn + " is rolled back when the server notices that. Until then it keeps its locks."
 	case txn != "":
 		e.Message += ", so " + txn + " is rolled back."
 	case !loss.WasSent && len(r.unfinished) > 0:

@@ -82,6 +82,10 @@ func (m *model) runAtOnce(stmts []lang.Statement) tea.Cmd {
 			m.notice = err.Error()
 			return nil
 		}
+		if slices.ContainsFunc(stmts, isAdminStatement) {
+			return m.server.runAdminLine(stmts)
+		}
+		stmts = withNodesResolved(stmts)
 	}
 	m.uncoverPicture()
 	m.faultTimeLimit.restartOnFault(stmts)

@@ -66,7 +66,10 @@ func (s *servedModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 		s.dash.world.Sessions = sess
 		s.dash.driver = drive.New(sess, nil)
 	}
-	if _, isRefresh := msg.(refreshTick); isRefresh {
+	switch msg := msg.(type) {
+	case resetDone:
+		s.dash.notice = msg.notice()
+	case refreshTick:
 		// Show what the clients have changed, unless a job is about to bring the next scene.
 		if !s.dash.isDriverAhead() {
 			s.dash.driver.Refresh()
@@ -75,7 +78,7 @@ func (s *servedModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 		}
 		s.traffic.report = s.server.Traffic()
 		cmd = after(refreshInterval, refreshTick{})
-	} else {
+	default:
 		_, cmd = s.dash.Update(msg)
 	}
 	s.splitHint = splitHint(sess.Cluster())
@@ -196,8 +199,10 @@ func (s *servedModel) View() string {
 	}
 	shown.Sessions = s.connectionRows(shown.Sessions)
 	s.applyAliases(shown.Sessions, detail.FactsOf(&shown.Step).SessionStatus)
+	joinHelp := append([]string{"Connect to " + s.server.URL}, live.Invitation(s.server)...)
+	s.dash.uiState.JoinHelp = joinHelp
 	if len(s.connections) == 0 {
-		shown.Caption = []string{"Connect to " + s.server.URL}
+		shown.Caption = joinHelp
 	}
 	if s.traffic.isShown(s.isPaused) {
 		shown.Traffic = s.traffic.report

@@ -39,7 +39,8 @@ The faults of serve --fault hit only SQL connections: here, use KILL or DROP.`,
 		Tail: `The password comes from the URL, PGPASSWORD or CONCLAVE_PASSWORD (for admin,
 CONCLAVE_ADMIN_PASSWORD), and is sent only by SCRAM. If the server has one, only
 the user admin may write or lock keys, unless the server has --allow-key-writes.
---as grants nothing.
+--as grants nothing: to be admin, run conclave connect admin@HOST:PORT. That
+user's KILL ann ends the terminal ann.
 Exit code: 0 ok, 1 failure or lost connection, 2 cannot connect, 130 Ctrl-C`,
 		YieldsToFile: true,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) {
@@ -54,7 +55,7 @@ func runConnect(o *repl.Options, name string, args []string) int {
 		return command.Usage(o, "connect", "connect takes one URL: to run a file, write conclave connect < FILE")
 	}
 	if name != "" && !lang.ValidName(name) {
-		return command.Usage(o, "connect", "--as takes a letter, then letters, digits or _, not %s", name)
+		return command.Usage(o, "connect", "--as takes a letter, then letters, digits, _ or -, not %s", name)
 	}
 	target := ""
 	if len(args) == 1 {

@@ -35,13 +35,19 @@ func TestTwoTerminals(t *testing.T) {
 	l.shows(l.joe, `(?s)UNAVAILABLE +the connection .* lost.*exit code 1`)
 }
 
-// startLecture starts the three programs. Before the terminals connect, a PostgreSQL client writes bob.
-func startLecture(t *testing.T) *lecture {
+// newLecture returns a lecture in which nothing has started.
+func newLecture(t *testing.T) *lecture {
 	// Under this name, the test binary runs main.
 	l := &lecture{t: t, program: filepath.Join(t.TempDir(), "conclave")}
 	if self, err := os.Executable(); err != nil || os.Symlink(self, l.program) != nil {
 		t.Fatal("cannot link to the test binary")
 	}
+	return l
+}
+
+// startLecture starts the three programs. Before the terminals connect, a PostgreSQL client writes bob.
+func startLecture(t *testing.T) *lecture {
+	l := newLecture(t)
 	l.dash = l.start("serve --listen 0 --dash")
 	l.dash.Shows("Connect to ")
 	url := regexp.MustCompile(`Connect to (\S+)`).FindStringSubmatch(l.dash.Shows("sslmode=disable"))[1]
@@ -64,8 +70,8 @@ func startLecture(t *testing.T) *lecture {
 	return l
 }
 
-func (l *lecture) start(arguments string) *repltest.Tmux {
-	return repltest.NewTmux(l.t, 80, 24, []string{"CONCLAVE_HISTORY="},
+func (l *lecture) start(arguments string, env ...string) *repltest.Tmux {
+	return repltest.NewTmux(l.t, 80, 24, append(env, "CONCLAVE_HISTORY="),
 		"sh", "-c", `trap : INT; "$0" `+arguments+`; echo exit code $?; exec cat`, l.program)
 }
 
@@ -94,7 +100,7 @@ func (l *lecture) waitForLocks() {
 	// A lock wait, which Ctrl-C ends. The next line has arrived with it, as in a paste without brackets, and must not run.
 	l.enter(l.ann, "BEGIN; LOCK bob", `kv ann\[T4\*?\]>`)
 	l.joe.Type("PUT bob 0\rPUT zoe 0\r")
-	l.shows(l.joe, `waiting +for bob: T4 holds it\s*$`)
+	l.shows(l.joe, `waiting +for bob: T4 of ann holds it\s*$`)
 	l.shows(l.dash, `joe +T5 +PUT bob 0 +→ waits`)
 	l.joe.Key("C-c")
 	l.shows(l.joe, `(?s)rolled back +T5 has changed nothing.*kv joe>\s*$`)
@@ -102,7 +108,7 @@ func (l *lecture) waitForLocks() {
 
 	// A deadlock.
 	l.enter(l.joe, "BEGIN; LOCK zoe", `kv joe\[T6\*?\]>`)
-	l.enter(l.ann, "LOCK zoe", `waiting +for zoe: T6 holds it`)
+	l.enter(l.ann, "LOCK zoe", `waiting +for zoe: T6 of joe holds it`)
 	l.enter(l.joe, "LOCK bob", `DEADLOCK.*kv joe\[T6!\]>`)
 	l.shows(l.ann, `(?s)resumed +ann: LOCK zoe.*kv ann\[T4\*?\]>\s*$`)
 	l.enter(l.joe, "ROLLBACK", `rolled back.*kv joe>`)

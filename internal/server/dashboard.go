@@ -14,13 +14,11 @@ import (
 func (in *instance) showDashboard(o *repl.Options, signals <-chan os.Signal) int {
 	err := errors.New("this program has no dashboard")
 	if o.Dashboard != nil {
-		err = o.Dashboard(&repl.Screen{
-			Out: o.Stdout, Colour: o.Colour, LookupEnv: o.LookupEnv,
-			Served: &live.Server{
-				Cluster: console.Live(in.db), URL: in.endpoint.URL(), Stdin: o.Stdin,
-				Signals: signals,
-			},
-		})
+		served := &live.Server{
+			Cluster: console.Live(in.db), URL: in.invitation.endpoint.URL(), Stdin: o.Stdin, Signals: signals,
+		}
+		live.SetInvitation(served, in.invitation.lines())
+		err = o.Dashboard(&repl.Screen{Out: o.Stdout, Colour: o.Colour, LookupEnv: o.LookupEnv, Served: served})
 	}
 	if err != nil {
 		printError(o, err)

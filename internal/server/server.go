@@ -11,6 +11,7 @@
 //	statement  the boundaries and kinds of statements, without a parser
 //	initfile   the files of --init
 //	connect    the network side of `conclave connect`
+//	join       the address and the command with which other machines connect
 //	child      the program that runs against the server
 //
 // # The path of an UPDATE
@@ -43,6 +44,7 @@ import (
 	"conclave/internal/server/database"
 	"conclave/internal/server/fault"
 	"conclave/internal/server/initfile"
+	"conclave/internal/server/join"
 	"conclave/internal/sessionapi/crashreport"
 	"conclave/internal/verdict"
 	"conclave/repl"
@@ -95,16 +97,19 @@ func Run(o *repl.Options, opts Options) int {
 		printError(o, err)
 		return exitUsage
 	}
+	urlOutput := o.Stdout
+	if len(opts.Command) > 0 {
+		urlOutput = o.Stderr
+	}
+	fmt.Fprintln(urlOutput, in.endpoint.URL())
+	in.invitation.print(o.Stderr)
 	code := 0
 	switch {
 	case len(opts.Command) > 0:
-		fmt.Fprintln(o.Stderr, in.endpoint.URL())
 		code = in.runCommand(o, opts.Command, o.Stdout, signals.received)
 	case opts.Dash:
-		fmt.Fprintln(o.Stdout, in.endpoint.URL())
 		code = in.showDashboard(o, signals.received)
 	default:
-		fmt.Fprintln(o.Stdout, in.endpoint.URL())
 		<-signals.received
 	}
 	signals.release()
@@ -144,6 +149,8 @@ type instance struct {
 	faults   *fault.Injector
 	listener net.Listener
 	endpoint child.Endpoint // for a client on this machine
+
+	invitation invitation
 }
 
 // start opens the back end, and accepts connections in a new goroutine. With --setup, no fault
@@ -171,10 +178,12 @@ func start(o *repl.Options, opts Options) (in *instance, err error) {
 		return nil, fmt.Errorf("%w; choose another address with --listen", err)
 	}
 	host, port, _ := net.SplitHostPort(in.listener.Addr().String())
-	if net.ParseIP(host).IsUnspecified() {
+	ip := in.listener.Addr().(*net.TCPAddr).IP
+	if ip.IsUnspecified() {
 		host = "127.0.0.1"
 	}
 	in.endpoint = in.endpoint.At(host, port)
+	in.invitation = newInvitation(in.endpoint, ip, join.Interfaces)
 	if len(opts.Setup) > 0 {
 		in.faults.Suspend()
 	}

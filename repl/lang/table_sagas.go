@@ -46,7 +46,8 @@ var sagaRows = []Row{
 	{Form: "KILL session", Stmt: KillClient{},
 		Text: "Crashes the client of a session. Its open transaction keeps its locks until the " +
 			"keepalive expires. The session's next statement comes from a new client. If the name is " +
-			"that of a service, the service stops.",
+			"that of a service, the service stops. On a server, it ends the terminal of that name, and rolls its " +
+			"transaction back at once.",
 		Example: "alice: BEGIN; LOCK bob; KILL alice; LOCKS => ROWS 1"},
 	{Form: "RECOVER service", Stmt: RecoverService{}, Does: Steps,
 		Text:    "Restarts a service from its consumer offset.",

@@ -38,6 +38,9 @@ type editor struct {
 	// the end of the paste.
 	afterPaste string
 
+	// ignoresSuspend makes Ctrl-Z do nothing until the typeahead has been read.
+	ignoresSuspend bool
+
 	drawn    string // what is on the screen, up to the cursor
 	atRowEnd bool   // the line fills its last row, so the cursor is on the next one
 }
@@ -61,6 +64,9 @@ type inputLine struct {
 
 // ReadInput is Terminal.ReadLine with all that is known of the line.
 func (hooks) ReadInput(t *Terminal, prompt string) (inputLine, error) { return t.readLine(prompt) }
+
+// IgnoreTypedAheadSuspend makes the next ReadLine ignore any Ctrl-Z that has been pressed already.
+func (hooks) IgnoreTypedAheadSuspend(t *Terminal) { t.editor.ignoresSuspend = true }
 
 func (t *Terminal) readLine(prompt string) (line inputLine, err error) {
 	e := &t.editor
@@ -113,8 +119,10 @@ func (e *editor) edit(prompt string) (line string, err error) {
 		e.afterPaste = ""
 	}
 	for {
-		// Redraw only when no input is waiting (Ahead), and not in the middle of a paste.
-		if !e.Ahead() && (e.typed.Len() == 0 || !e.keys.awaitsEndOfPaste()) {
+		hasTypeahead := e.Ahead()
+		e.ignoresSuspend = e.ignoresSuspend && hasTypeahead
+		// Redraw only when no input is waiting, and not in the middle of a paste.
+		if !hasTypeahead && (e.typed.Len() == 0 || !e.keys.awaitsEndOfPaste()) {
 			e.insertTyped()
 			e.draw()
 		}
@@ -214,8 +222,10 @@ func (e *editor) handleKey(key string) (done bool) {
 		e.write(ansi.CursorHomePosition + ansi.EraseEntireScreen)
 		e.drawn = ""
 	case "ctrl+z":
-		e.Suspend()
-		e.drawn = "" // the shell has written to the screen since
+		if !e.ignoresSuspend {
+			e.Suspend()
+			e.drawn = "" // the shell has written to the screen since
+		}
 	default:
 		if command, ok := readlineKeys[key]; ok {
 			b.press(command)

@@ -2,7 +2,9 @@ package connect
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/json"
+	"net"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -24,9 +26,13 @@ const (
 // typing is known to have ended before the line is sent.
 type Conn struct {
 	pg         *pgconn.PgConn
+	socket     net.Conn // that of pg, below any TLS
 	address    string
 	interrupts chan struct{}
 	closing    chan struct{} // closed by Close
+
+	// The timeouts are fields, so that tests can shorten them.
+	cancelTimeout, silenceTimeout time.Duration
 
 	// messages has the replies, and nil after the last of a request. It is closed when the connection has ended.
 	// From then on, reason has the server's last error, or "".
@@ -36,8 +42,17 @@ type Conn struct {
 
 func newConn(pg *pgconn.PgConn, address string) *Conn {
 	c := &Conn{
-		pg: pg, address: address,
+		pg: pg, socket: pg.Conn(), address: address,
+		cancelTimeout: cancelTimeout, silenceTimeout: remote.SilenceTimeout,
 		interrupts: make(chan struct{}, 1), closing: make(chan struct{}), messages: make(chan *remote.Reply),
+	}
+	if encrypted, isTLS := c.socket.(*tls.Conn); isTLS {
+		c.socket = encrypted.NetConn()
+	}
+	// By default, the kernel goes on sending after the socket is closed. A write that the user has given up on
+	// would then run minutes later, when the link is back. Set now, the option also covers an exit by a signal.
+	if tcp, isTCP := c.socket.(*net.TCPConn); isTCP {
+		_ = tcp.SetLinger(0) // fails only on a closed socket
 	}
 	go c.read()
 	return c
@@ -46,10 +61,11 @@ func newConn(pg *pgconn.PgConn, address string) *Conn {
 // Address implements remote.Conn.
 func (c *Conn) Address() string { return c.address }
 
-// Close ends the connection. The server then rolls back its transaction.
+// Close ends the connection, and discards what has not been sent. The server then rolls back its transaction.
+// Close sends no closing alert of TLS, which could block.
 func (c *Conn) Close() {
 	close(c.closing)
-	c.pg.Conn().Close()
+	c.socket.Close()
 }
 
 // Interrupt implements remote.Conn.
@@ -110,25 +126,27 @@ func (c *Conn) Exchange(request *remote.Request, receive func(*remote.Reply)) *r
 	if len(c.interrupts) > 0 { // it was meant for an earlier line
 		<-c.interrupts
 	}
-	if c.write(request) != nil {
-		return &remote.Loss{WasSent: true}
-	}
-	return c.await(request.Display.HasColour, receive)
+	// The write of a long line blocks if the server is silent. If it fails, so does read, which reports that.
+	go func() { _ = c.write(request) }()
+	return c.await(request, receive)
 }
 
 func (c *Conn) write(request *remote.Request) error {
 	text, _ := json.Marshal(request) // cannot fail for this type
 	query, err := (&pgproto3.Query{String: string(text)}).Encode(nil)
-	if err == nil {
-		_, err = c.pg.Conn().Write(query)
+	if err != nil { // the line is longer than any message
+		c.socket.Close()
+		return err
 	}
+	_, err = c.pg.Conn().Write(query)
 	return err
 }
 
 // await receives the replies to a request, and turns interrupts into cancel requests.
-func (c *Conn) await(hasColour bool, receive func(*remote.Reply)) *remote.Loss {
+func (c *Conn) await(request *remote.Request, receive func(*remote.Reply)) *remote.Loss {
 	var repeat <-chan time.Time
 	var deadline time.Time
+	silence := c.silenceTimer(request)
 	for {
 		select {
 		case reply, isOpen := <-c.messages:
@@ -138,22 +156,49 @@ func (c *Conn) await(hasColour bool, receive func(*remote.Reply)) *remote.Loss {
 			if reply == nil {
 				return nil
 			}
-			sanitize(reply, hasColour)
+			sanitize(reply, request.Display.HasColour)
 			receive(reply)
 			deadline = time.Time{} // the server is alive
+			silence = nil
+			if isWaiting := reply.Text != "" && !reply.EndsStatement; !isWaiting {
+				silence = c.silenceTimer(request)
+			}
 			continue
+		case <-silence:
+			if !request.Quits {
+				request.OnSilence()
+				continue
+			}
 		case <-c.interrupts:
 		case <-repeat:
 		}
-		if deadline.IsZero() {
-			deadline = time.Now().Add(cancelTimeout)
-		} else if time.Now().After(deadline) {
-			return &remote.Loss{WasSent: true, Reason: "the server has not reacted to Ctrl-C"}
+		if request.Quits {
+			return c.giveUp("the server has not answered")
 		}
+		if deadline.IsZero() {
+			deadline = time.Now().Add(c.cancelTimeout)
+		} else if time.Now().After(deadline) {
+			return c.giveUp("the server has not reacted to Ctrl-C")
+		}
+		silence = nil // the user has pressed Ctrl-C already
 		// CancelRequest returns when the server has taken the request, so that cannot hit the next line.
 		ctx, stop := context.WithDeadline(context.Background(), deadline)
 		_ = c.pg.CancelRequest(ctx) // the deadline covers a failure
 		stop()
 		repeat = time.After(cancelInterval)
 	}
+}
+
+// silenceTimer starts the wait for a reply. It returns nil if request may wait for any time without a word.
+func (c *Conn) silenceTimer(request *remote.Request) <-chan time.Time {
+	if !request.Quits && request.OnSilence == nil {
+		return nil
+	}
+	return time.After(c.silenceTimeout)
+}
+
+// giveUp hangs up at once, so that the request is not sent after its loss has been reported.
+func (c *Conn) giveUp(reason string) *remote.Loss {
+	c.socket.Close()
+	return &remote.Loss{WasSent: true, Reason: reason, HasGivenUp: true}
 }

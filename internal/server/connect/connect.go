@@ -30,6 +30,7 @@ const (
 const (
 	loginTimeout = 10 * time.Second
 	scramMethod  = "scram-sha-256"
+	adminUser    = "admin"
 )
 
 var errBadURL = errors.New("connect takes a URL such as postgres://conclave@127.0.0.1:5433, or HOST:PORT")
@@ -41,10 +42,10 @@ func Dial(target, name string, lookupEnv func(string) (string, bool)) (*Conn, er
 	if err != nil {
 		return nil, err
 	}
-	address := net.JoinHostPort(config.Host, fmt.Sprint(config.Port))
+	address := config.address()
 	ctx, cancel := context.WithTimeout(context.Background(), cmp.Or(config.ConnectTimeout, loginTimeout))
 	defer cancel()
-	pg, err := pgconn.ConnectConfig(ctx, config)
+	pg, err := pgconn.ConnectConfig(ctx, config.Config)
 	if err != nil {
 		return nil, explain(err, address, config)
 	}
@@ -55,29 +56,37 @@ func Dial(target, name string, lookupEnv func(string) (string, bool)) (*Conn, er
 	return newConn(pg, address), nil
 }
 
-// configOf returns the configuration of a terminal's connection.
-func configOf(target, name string, lookupEnv func(string) (string, bool)) (*pgconn.Config, error) {
+// loginConfig is the configuration of a terminal's connection.
+type loginConfig struct {
+	*pgconn.Config
+	passwordSource passwordSource
+}
+
+func (c *loginConfig) address() string { return net.JoinHostPort(c.Host, fmt.Sprint(c.Port)) }
+
+// configOf returns the configuration for the arguments of Dial.
+func configOf(target, name string, lookupEnv func(string) (string, bool)) (*loginConfig, error) {
 	u, err := completeURL(target, lookupEnv)
 	if err != nil {
 		return nil, err
 	}
-	config, err := pgconn.ParseConfig(u.String())
+	parsed, err := pgconn.ParseConfig(u.String())
 	if err != nil {
 		// The error itself quotes the URL.
 		return nil, fmt.Errorf("the URL or a PG* variable is not valid: %w", cmp.Or(errors.Unwrap(err), errBadURL))
 	}
-	if config.Password == "" && config.User == "admin" {
-		config.Password, _ = lookupEnv("CONCLAVE_ADMIN_PASSWORD")
-	}
-	if config.Password == "" {
-		config.Password, _ = lookupEnv("CONCLAVE_PASSWORD")
-	}
+	config := &loginConfig{Config: parsed, passwordSource: completePassword(parsed, u, lookupEnv)}
 	// No other method keeps the password from whatever listens on the port.
 	if config.RequireAuth != scramMethod {
 		config.RequireAuth = "none," + scramMethod
 	}
 	config.ValidateConnect = nil // it would send SQL
-	config.RuntimeParams = map[string]string{remote.Parameter: remote.Version, "application_name": name}
+	config.RuntimeParams = map[string]string{
+		remote.Parameter: remote.Version, "application_name": name, remote.AddressParameter: config.address(),
+	}
+	if name != "" {
+		config.RuntimeParams[remote.NameParameter] = name
+	}
 	return config, nil
 }
 
@@ -111,7 +120,7 @@ func errNotConclave(address string) error {
 }
 
 // explain returns the sentence for a login that has failed.
-func explain(err error, address string, config *pgconn.Config) error {
+func explain(err error, address string, config *loginConfig) error {
 	var refusal *pgconn.PgError
 	var dial *net.OpError
 	var certificate *tls.CertificateVerificationError
@@ -138,15 +147,16 @@ func explain(err error, address string, config *pgconn.Config) error {
 }
 
 // explainRefusal returns the sentence for a server's error.
-func explainRefusal(e *pgconn.PgError, address string, config *pgconn.Config) error {
+func explainRefusal(e *pgconn.PgError, address string, config *loginConfig) error {
 	switch {
 	case e.File != "": // PostgreSQL names the source file of each error, and conclave never does
 		return fmt.Errorf("%s is PostgreSQL, or a proxy for it: use psql there, and connect for "+
 			"a conclave serve without --upstream", address)
-	case e.Code == sqlerr.InvalidPassword && config.Password == "":
-		return fmt.Errorf("%s needs a password: set CONCLAVE_PASSWORD, or put it into the URL", address)
+	case e.Code == sqlerr.InvalidPassword && config.passwordSource == fromNowhere:
+		return fmt.Errorf("%s needs a password: set %s, or put it into the URL", address, variableOf(config.User))
 	case e.Code == sqlerr.InvalidPassword:
-		return fmt.Errorf("%s has refused the password of the user %s", address, config.User)
+		return fmt.Errorf("%s has refused the password of the user %s, %s", address, config.User,
+			config.passwordSource.describe(config.User))
 	case e.Code == sqlerr.UndefinedObject: // the parameter of package remote
 		return fmt.Errorf("%s is an older conclave, which has no terminals: restart it with this version", address)
 	}

@@ -6,6 +6,9 @@ import (
 	"crypto/x509"
 	"fmt"
 	"math/big"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgproto3"
@@ -29,7 +32,7 @@ func TestTarget(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := fmt.Sprintf("%s@%s:%d", config.User, config.Host, config.Port); got != want || len(config.RuntimeParams) != 2 {
+		if got := fmt.Sprintf("%s@%s:%d", config.User, config.Host, config.Port); got != want || len(config.RuntimeParams) != 3 {
 			t.Errorf("%q: %s with %v, want %s", target, got, config.RuntimeParams, want)
 		}
 	}
@@ -84,20 +87,24 @@ func TestOtherServers(t *testing.T) {
 	}
 }
 
-func TestLogin(t *testing.T) {
+// selfSigned returns the TLS configuration of a server.
+func selfSigned(t *testing.T) *tls.Config {
 	public, private, _ := ed25519.GenerateKey(nil)
 	template := &x509.Certificate{SerialNumber: big.NewInt(1)}
 	certificate, err := x509.CreateCertificate(nil, template, template, public, private)
 	if err != nil {
 		t.Fatal(err)
 	}
-	encryption := &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{certificate}, PrivateKey: private}}}
+	return &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{certificate}, PrivateKey: private}}}
+}
+
+func TestLogin(t *testing.T) {
 	t.Setenv("PGPASSWORD", "")
-	s := startServer(t, serverOptions{wire: pgwire.Config{Password: "class", AdminPassword: "teacher", TLS: encryption}})
-	_, err = Dial(s.address, "", noEnv)
+	s := startServer(t, serverOptions{wire: pgwire.Config{Password: "class", AdminPassword: "teacher", TLS: selfSigned(t)}})
+	_, err := Dial(s.address, "", noEnv)
 	checkMatch(t, "no password", fmt.Sprint(err), "needs a password")
 	_, err = Dial("admin:class@"+s.address, "", noEnv)
-	checkMatch(t, "a wrong password", fmt.Sprint(err), "refused the password of the user admin$")
+	checkMatch(t, "a wrong password", fmt.Sprint(err), "refused the password of the user admin, which came from the URL$")
 
 	target := "admin:teacher@" + s.address + "?sslmode=require"
 	ann, bob := s.terminalAt(target, "ann"), s.terminalAt(target, "bob")
@@ -109,6 +116,41 @@ func TestLogin(t *testing.T) {
 	s.stop()
 	_, err = Dial(s.address, "", noEnv)
 	checkMatch(t, "no server", fmt.Sprint(err), "^no server is listening")
+}
+
+func TestFailedLoginNamesSourceOfPassword(t *testing.T) {
+	s := startServer(t, serverOptions{wire: pgwire.Config{Password: "class", AdminPassword: "teacher"}})
+	file := filepath.Join(t.TempDir(), "pgpass")
+	if err := os.WriteFile(file, []byte("*:*:*:*:secret\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		login string
+		env   map[string]string
+		want  string
+	}{
+		{"ann:secret@", map[string]string{"PGPASSWORD": "class"}, "came from the URL$"},
+		{"", map[string]string{"PGPASSWORD": "secret", "PGPASSFILE": file, passwordVariable: "class"},
+			"came from PGPASSWORD: unset that, because it takes precedence over CONCLAVE_PASSWORD$"},
+		{"", map[string]string{"PGPASSFILE": file, passwordVariable: "class"}, "came from libpq's password file"},
+		{"", map[string]string{passwordVariable: "secret", adminPasswordVariable: "class"}, "came from CONCLAVE_PASSWORD$"},
+		{"admin@", map[string]string{adminPasswordVariable: "secret"}, "came from CONCLAVE_ADMIN_PASSWORD$"},
+		{"admin@", map[string]string{passwordVariable: "class"}, "from CONCLAVE_PASSWORD: set CONCLAVE_ADMIN_PASSWORD$"},
+		{"admin@", nil, "needs a password: set CONCLAVE_ADMIN_PASSWORD"},
+	} {
+		t.Setenv("PGPASSFILE", file+".missing")
+		for _, name := range []string{"PGPASSWORD", "PGSERVICE", "PGUSER", passwordVariable, adminPasswordVariable} {
+			t.Setenv(name, "")
+		}
+		for name, value := range c.env {
+			t.Setenv(name, value)
+		}
+		_, err := Dial(c.login+s.address, "", os.LookupEnv)
+		checkMatch(t, fmt.Sprint(c.login, c.env), fmt.Sprint(err), c.want)
+		if strings.Contains(err.Error(), "secret") {
+			t.Errorf("the error has the password: %v", err)
+		}
+	}
 }
 
 func TestOnlyColoursPass(t *testing.T) {

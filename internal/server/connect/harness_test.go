@@ -2,6 +2,7 @@ package connect
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net"
 	"os"
@@ -105,6 +106,15 @@ func (s *testServer) sql(login string) (*pgconn.PgConn, <-chan string) {
 	}
 	s.t.Cleanup(func() { conn.Close(context.Background()) })
 	return conn, notices
+}
+
+// hintOf returns the advice in the error of a PostgreSQL client.
+func hintOf(err error) string {
+	var failure *pgconn.PgError
+	if errors.As(err, &failure) {
+		return failure.Hint
+	}
+	return ""
 }
 
 // terminal is a client that a test types at.

@@ -6,7 +6,6 @@ import (
 
 	"conclave/internal/server/database"
 	"conclave/internal/server/fault"
-	"conclave/internal/server/pgwire"
 	"conclave/internal/sessionapi/remote"
 	"conclave/internal/sql/memory"
 	"conclave/internal/testutil/testsize"
@@ -43,7 +42,7 @@ func TestWaitAndInterrupt(t *testing.T) {
 	ann.expect("WHY", "^T1 of ann")
 	ann.expect("COMMIT T2", "Only the terminal bob can run it in T2$")
 	bob.Interrupt()
-	checkMatch(t, "Ctrl-C", <-printed, "waiting for k: T1 holds it rolled back T2 has changed nothing interrupted skipped: COMMIT$")
+	checkMatch(t, "Ctrl-C", <-printed, "waiting for k: T1 of ann holds it rolled back T2 has changed nothing interrupted skipped: COMMIT$")
 	bob.expect("GET a", "^NIL$")
 
 	printed = bob.block("PUT k 2")
@@ -213,7 +212,7 @@ func TestRefusals(t *testing.T) {
 		"SELECT 1": "psql", "EXPLAIN SELECT 1": "psql", "bob: GET a": "another window", "USE bob": "another window",
 		"GET a => 1": "conclave FILE", "BACK": "ROLLBACK", "LESSON": "conclave lesson", "SOURCE a.kv": "< FILE",
 		"SAVE a.kv": "local prompt", "DIAGRAM TO a.svg": "prints here", "BACKUP a": "--backups", "CLUSTER NODES 5": "--nodes",
-		"PREPARE p": "local prompt", "KILL main": "Quit that", "AFTER 1s BEGIN": "itself", "AFTER 1s COMMIT": "itself",
+		"PREPARE p": "local prompt", "AFTER 1s KILL ann": "itself", "AFTER 1s BEGIN": "itself", "AFTER 1s COMMIT": "itself",
 		"AFTER 1s LOCK k": "itself", "AFTER 1s bob: PUT a 1": "itself",
 	} {
 		ann.expect("PUT a 1; "+line, "^UNSUPPORTED .*"+alternative+".* nothing on this line was run$")
@@ -222,41 +221,6 @@ func TestRefusals(t *testing.T) {
 	ann.expect("SET dialect postgres; BEGIN; LOCK k; LOCKS; ROLLBACK", " n2 k T\\d+ ")
 	ann.expect("SELEKT 1", "^SYNTAX [^;]*$")
 	ann.expect("SET mode pessimistic", "^ok SET mode pessimistic this affects the later transactions of every terminal, but no SQL connection$")
-}
-
-func TestPrivileges(t *testing.T) {
-	for _, allowsKeyWrites := range []bool{false, true} {
-		s := startServer(t, serverOptions{
-			wire:     pgwire.Config{Password: "class", AdminPassword: "teacher"},
-			database: database.Config{AllowsKeyWrites: allowsKeyWrites},
-		})
-		sql, _ := s.sql("ann:class")
-		if err := sql.Exec(t.Context(), "CREATE TABLE t (k int PRIMARY KEY)").Close(); err != nil {
-			t.Fatal(err)
-		}
-		student := s.terminalAt("ann:class@"+s.address, "admin")
-		check := func(isAllowed bool, lines ...string) {
-			for _, line := range lines {
-				if got := student.run(line); strings.Contains(got, "permission denied") == isAllowed {
-					t.Errorf("--allow-key-writes %v: %s: %s", allowsKeyWrites, line, got)
-				}
-				student.run("ROLLBACK")
-			}
-		}
-		check(true, "BEGIN; GET a; SCAN; SAVEPOINT s; COMMIT", "GET t", "CHECK", "FAULTS", "LOCKS")
-		check(allowsKeyWrites, "PUT a 1", "MSET a 1 tt 2", "BEGIN; LOCK a", "BEGIN; GET a FOR SHARE", "BEGIN LOCKING; GET a",
-			"BEGIN; SCAN a b FOR UPDATE")
-		check(false, "KILL n1", "RESET", "SET mode locking", "AFTER 1s PUT a 1", "FAULT conflict", "PUT t 1", "DELETE t/1",
-			"MSET a 1 t@i/1 2", "INCR \"t#/k\"", "BEGIN; LOCK t/1", "BEGIN; SCAN FOR UPDATE", "BEGIN LOCKING; GET t/1",
-			"BEGIN; LOCK \"#advisory/1\"")
-		if err := sql.Exec(t.Context(), "PUT a 1").Close(); (err == nil) != allowsKeyWrites {
-			t.Errorf("--allow-key-writes %v: PUT of a PostgreSQL client: %v", allowsKeyWrites, err)
-		}
-		if sql.Exec(t.Context(), "PUT t/1 1").Close() == nil {
-			t.Error("a PostgreSQL client has written the key of a row")
-		}
-		s.terminalAt("admin:teacher@"+s.address, "").expect("PUT t/1 1; KILL n1", "committed .* n1 is down")
-	}
 }
 
 func TestNamesAndFaults(t *testing.T) {

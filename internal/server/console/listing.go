@@ -67,5 +67,6 @@ func (t *terminal) list(r session.Result) {
 	if r.Statement == "" && r.Stmt != nil {
 		r.Statement = lang.Canonical(r.Stmt)
 	}
+	r.Statement = cmp.Or(r.Statement, t.line)
 	t.session.list(&r)
 }

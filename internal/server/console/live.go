@@ -6,6 +6,7 @@ import (
 	"conclave/internal/server/database"
 	"conclave/internal/sessionapi/live"
 	"conclave/internal/sessionapi/traffic"
+	"conclave/internal/sql/sqlerr"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -13,7 +14,7 @@ import (
 // Live returns a database, whose language must be from New, as the dashboard uses it.
 func Live(db *database.DB) live.Cluster { return &liveCluster{db: db} }
 
-// liveCluster implements live.Cluster.
+// liveCluster implements live.Cluster and live.Admin.
 type liveCluster struct {
 	db      *database.DB
 	console *console // valid between Lock and Unlock
@@ -28,19 +29,55 @@ func (l *liveCluster) Unlock() { l.db.UnlockForDashboard() }
 
 func (l *liveCluster) Deliver(r *session.Result) bool {
 	l.console.route(r)
-	isOfConnection := l.console.byName[r.Session] != nil
-	if !isOfConnection {
-		l.console.list(r)
+	if isOfConnection := l.console.byName[r.Session] != nil; isOfConnection {
+		return true
 	}
-	return isOfConnection
+	l.console.list(r)
+	if r.Stmt != nil && lang.RowOf(r.Stmt).Does.Has(lang.Transactional) {
+		l.db.NoteUncountedTxn()
+	}
+	return false
+}
+
+func (l *liveCluster) KillTerminal(name string) (string, error) {
+	st := lang.KillClient{Session: name}
+	told, err := l.db.KillTerminal(name)
+	l.list(resultOfKill(st, told, err))
+	return told, dashboardError(err)
+}
+
+func (l *liveCluster) Reset() error {
+	if err := l.db.Reset(); err != nil {
+		return dashboardError(err)
+	}
+	l.Lock()
+	defer l.Unlock()
+	l.list(session.Result{Stmt: lang.Reset{}, Status: session.OK})
+	return nil
+}
+
+// list adds a statement that the server has run for the dashboard to the list of all results.
+func (l *liveCluster) list(r session.Result) {
+	r.Session = serverSession
+	r.Statement = lang.Canonical(r.Stmt)
+	l.console.list(&r)
+}
+
+// dashboardError converts an error of the server, which may be nil.
+func dashboardError(err *sqlerr.Error) error {
+	if err == nil {
+		return nil
+	}
+	return errors.New(sessionError(err).Message)
 }
 
 func (*liveCluster) Permit(st lang.Statement) error {
 	if _, isTypo := st.Node.(lang.Invalid); isTypo {
 		return nil // running it reports the syntax error
 	}
-	if _, err := needsAdmin(st.Node); err != nil || st.Session != "" {
-		return errors.New("the dashboard of a server only inspects, injects faults and controls time")
+	_, isReset := st.Node.(lang.Reset)
+	if _, err := needsAdmin(st.Node); (err != nil && !isReset) || st.Session != "" {
+		return errors.New("the dashboard of a server only inspects, injects faults, controls time, ends terminals and resets")
 	}
 	return nil
 }

@@ -45,7 +45,7 @@ func (c *console) NewSession(application string) database.Session {
 
 func (c *console) Owner(txn uint64) string { return c.sessions.Owner(txn) }
 
-// maxNameLen is the length at which the name of a session is cut.
+// maxNameLen is the number of characters at which the name of a session is cut.
 const maxNameLen = 24
 
 // sessionName derives a valid session name from an application's name.

@@ -41,6 +41,11 @@ func (st statement) IsTransactional() bool { return lang.RowOf(st.Stmt).Does.Has
 func (st statement) IsInspection() bool { return lang.RowOf(st.Stmt).Does.Has(lang.Inspects) }
 func (st statement) WritesKeys() bool   { return lang.RowOf(st.Stmt).Does.Has(lang.Alters) }
 
+func (st statement) TerminalToKill() string {
+	kill, _ := st.Stmt.(lang.KillClient)
+	return kill.Session
+}
+
 func (*language) Parse(text string) (database.Statement, *sqlerr.Error) {
 	stmts, errs := lang.ParseLine(strings.NewReplacer("\r", " ", "\n", " ").Replace(text), 1)
 	switch {
@@ -51,13 +56,18 @@ func (*language) Parse(text string) (database.Statement, *sqlerr.Error) {
 	case len(stmts) != 1 || stmts[0].Session != "":
 		return nil, sqlerr.New(sqlerr.SyntaxError, "expected one statement, without a session prefix")
 	}
-	// A connection cannot kill a session, so node2 is always a node.
-	st, _ := lang.ResolveNode(stmts[0].Node, func(string) bool { return false })
+	st, _ := resolveNode(stmts[0].Node)
 	needs, err := needsAdmin(st)
 	if err != nil && usesTxn(st) && refusalOf(lang.Statement{Node: st}) == "" {
 		err.Advise("For transactions on keys, use conclave connect.")
 	}
 	return statement{st, needs}, err
+}
+
+// resolveNode is lang.ResolveNode on a server, where node2 is always a node. A client chooses its own name, which
+// must not change what another user's KILL does.
+func resolveNode(st lang.Stmt) (_ lang.Stmt, isNode bool) {
+	return lang.ResolveNode(st, func(string) bool { return false })
 }
 
 // needsAdmin reports whether a statement affects other users. It returns an error if no connection
@@ -70,6 +80,10 @@ func needsAdmin(st lang.Stmt) (bool, *sqlerr.Error) {
 	usesFile, isForbidden := false, row.Group == lang.GroupSQL && !row.Does.Has(lang.Inspects)
 	switch st := st.(type) {
 	case lang.After:
+		if _, killsTerminal := st.Then.(lang.KillClient); killsTerminal {
+			// By then, the name could be that of another terminal.
+			return true, sqlerr.New(sqlerr.FeatureNotSupported, "AFTER cannot schedule the KILL of a terminal")
+		}
 		_, err := needsAdmin(st.Then)
 		if err == nil && st.Session != "" {
 			err = sqlerr.New(sqlerr.FeatureNotSupported, "AFTER takes no session over a connection")
@@ -84,7 +98,7 @@ func needsAdmin(st lang.Stmt) (bool, *sqlerr.Error) {
 			Advise("BACKUP without a name writes to the folder of --backups.")
 	case lang.Source, lang.Save, lang.Import, lang.Explore, lang.Compare:
 		usesFile = true
-	case lang.KillClient, lang.SetTransaction, lang.Schedule:
+	case lang.SetTransaction, lang.Schedule:
 		isForbidden = true
 	}
 	switch {

@@ -20,12 +20,16 @@ import (
 // defaultTerminalName is the name of a terminal without --as.
 const defaultTerminalName = "term"
 
+// maxShownLine is the length at which the dashboard and pg_stat_activity cut a line that has not run.
+const maxShownLine = 400
+
 // terminal implements database.Terminal. It runs the lines of one `conclave connect` in an ordinary session.
 //
 //	terminal.go         lines and statements
 //	terminal_wait.go    blocking, Ctrl-C and disconnects
 //	terminal_rules.go   what a terminal may run
 //	terminal_output.go  formatting and sending results
+//	terminal_help.go    the first page of HELP
 type terminal struct {
 	host *database.TerminalHost
 	// wantedName is the name that the client has asked for, or "".
@@ -34,6 +38,8 @@ type terminal struct {
 	session *connSession
 	output  terminalOutput
 
+	// line is the text of the latest line.
+	line string
 	// running is the statement that has no final result yet, or nil.
 	running *runningStatement
 	// lost is set from the time when the server has ended the transaction until the user has done so too.
@@ -73,8 +79,10 @@ func (c *console) AttachTerminal(attached database.Terminal) database.Session {
 	if t.session != nil {
 		name = t.session.name
 		t.discardTxn()
-	} else if !lang.ValidName(name) || len(name) > maxNameLen {
+	} else if !lang.ValidName(name) {
 		name = sessionName(name)
+	} else if characters := []rune(name); len(characters) > maxNameLen {
+		name = string(characters[:maxNameLen])
 	}
 	t.session = &connSession{console: c, terminal: t}
 	t.session.name = t.session.register(name)
@@ -148,12 +156,35 @@ func (t *terminal) keepFailed() {
 // greet adds the notes with which a terminal starts.
 func (t *terminal) greet() {
 	if t.wantedName != "" && t.session.name != t.wantedName {
-		t.output.note(fmt.Sprintf("the name %s is not available, so this terminal is %s",
-			phrase.Clip(t.wantedName), t.session.name))
+		t.output.note(t.whyRenamed() + ", so this terminal is " + t.session.name)
 	}
 	if t.host.HasFaults() {
 		t.output.note(fault.SparesTerminals)
 	}
+}
+
+// whyRenamed says why the terminal does not have the name that it has asked for.
+func (t *terminal) whyRenamed() string {
+	name := t.wantedName
+	if namesake := t.session.byName[name]; namesake == nil || namesake.terminal == nil {
+		return "the name " + phrase.Clip(name) + " is not available"
+	}
+	// For a name such as all or n2, KILL would crash nodes.
+	means := "pg_terminate_backend"
+	stmts, _ := lang.ParseLine("KILL "+name, 1)
+	if st, _ := resolveNode(stmts[0].Node); st == (lang.KillClient{Session: name}) {
+		means = "KILL " + name
+	}
+	return fmt.Sprintf("%s is still connected (admin can end it with %s)", name, means)
+}
+
+// IsCommitting implements database.Terminal.
+func (t *terminal) IsCommitting() bool {
+	if t.running == nil {
+		return false
+	}
+	_, isCommit := t.running.Stmt.(lang.Commit)
+	return isCommit
 }
 
 // Close implements database.Terminal.
@@ -168,6 +199,7 @@ func (t *terminal) Close() {
 // runLine runs the statements of a line, by the rules of the prompt.
 func (t *terminal) runLine(request *remote.Request) {
 	t.cancelledTxn = ""
+	t.line = fault.Abbreviate(string(request.Line), maxShownLine)
 	if cmd := t.host.ServerCommand(strings.TrimRight(string(request.Line), "; \t\r")); cmd != nil {
 		t.runServerCommand(cmd)
 		return
@@ -209,10 +241,13 @@ func (t *terminal) runStatement(st lang.Statement) (hasFailed bool) {
 	if denial := t.denial(st.Node); denial != "" {
 		st = refuse(st, denial)
 	}
-	if _, isReset := st.Node.(lang.Reset); isReset {
+	switch node := st.Node.(type) {
+	case lang.Reset:
 		return t.reset()
+	case lang.KillClient:
+		return t.kill(node)
 	}
-	running := t.start(st.Node, st.Canonical())
+	running := t.start(st.Node, cmp.Or(st.Canonical(), t.line))
 	hasReachedLimit := t.session.runWithTimeLimit(func() {
 		if _, isAfter := st.Node.(lang.After); isAfter {
 			t.schedule(st)
@@ -339,11 +374,34 @@ func (t *terminal) reset() (hasFailed bool) {
 	return r.Error != nil
 }
 
+// kill runs KILL of a terminal, and reports whether it has failed.
+func (t *terminal) kill(st lang.KillClient) (hasFailed bool) {
+	told, err := t.host.KillTerminal(st.Session)
+	if t.host.IsClosed() {
+		t.end = errShutdown()
+		return true
+	}
+	t.output.show(t, resultOfKill(st, told, err))
+	return err != nil
+}
+
+// resultOfKill converts the results of database.DB.KillTerminal.
+func resultOfKill(st lang.KillClient, told string, err *sqlerr.Error) session.Result {
+	if err != nil {
+		return errorResult(st, sessionError(err))
+	}
+	return session.Result{Stmt: st, Status: session.OK, Told: []string{told}}
+}
+
+func errShutdown() *sqlerr.Error {
+	return sqlerr.New(sqlerr.AdminShutdown, "the server is shutting down")
+}
+
 // runServerCommand runs a command that the language does not have, such as FAULTS.
 func (t *terminal) runServerCommand(cmd *database.Command) {
 	answer, err := t.host.RunCommand(cmd)
 	if t.host.IsClosed() {
-		t.end = sqlerr.New(sqlerr.AdminShutdown, "the server is shutting down")
+		t.end = errShutdown()
 		return
 	}
 	if err != nil {

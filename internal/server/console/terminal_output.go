@@ -61,7 +61,13 @@ func (o *terminalOutput) show(t *terminal, r session.Result) {
 	}
 	dropFixes(&r, t.mayType)
 	o.fix = prompt.FixAfter(o.fix, &r)
-	_, isHelp := r.Stmt.(lang.HelpOn)
+	help, isHelp := r.Stmt.(lang.HelpOn)
+	if isHelp && help.Word == "" && r.Error == nil {
+		r.Text = overview(t.mayType)
+	}
+	if r.Statement == "" && r.Status != session.Waiting {
+		t.showLine(r)
+	}
 	reply := remote.Reply{IsHelp: isHelp, EndsStatement: r.Status != session.Waiting}
 	if r.Error != nil {
 		reply.Failure = &remote.Failure{Code: r.Error.Code, Message: lang.Escape(r.Error.Message)}
@@ -74,6 +80,17 @@ func (o *terminalOutput) show(t *terminal, r session.Result) {
 	}
 	reply.Text = string(o.printer.Append(nil, &r))
 	o.unsent = append(o.unsent, reply)
+}
+
+// showLine makes the dashboard show the current line beside a result that has no statement's text, such as that
+// of a typo or a refusal.
+func (t *terminal) showLine(r session.Result) {
+	if r.Stmt == nil {
+		r.Stmt = lang.Invalid{Err: new(lang.Error)}
+	}
+	r.Session = t.session.name
+	r.Statement = t.line
+	sessionhook.Sessions.SetLastResult(t.session.sessions, t.session.name, &r)
 }
 
 // note adds a reply with a note. With "", it only makes sure that there is a reply.

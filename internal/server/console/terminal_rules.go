@@ -27,8 +27,7 @@ func parseForTerminal(request *remote.Request) (stmts []lang.Statement) {
 		stmts, _ = parser.End(stmts)
 	}
 	for i := range stmts {
-		// A terminal cannot kill a session, so node2 is always a node.
-		if node, isNode := lang.ResolveNode(stmts[i].Node, func(string) bool { return false }); isNode {
+		if node, isNode := resolveNode(stmts[i].Node); isNode {
 			stmts[i] = lang.Statement{Pos: stmts[i].Pos, Session: stmts[i].Session, Node: node}
 		}
 		if refusal := refusalOf(stmts[i]); refusal != "" {
@@ -90,8 +89,6 @@ func refusalOf(st lang.Statement) string {
 	switch st.Node.(type) {
 	case lang.After:
 		subject, alternative = "AFTER with this statement", "Type the statement itself when its time has come."
-	case lang.KillClient:
-		subject, alternative = "KILL of a session", "Quit that terminal, or call pg_terminate_backend in psql."
 	case lang.Diagram, lang.Timeline, lang.Backup:
 		subject += " with a file's name"
 	case lang.CommitPrepared, lang.RollbackPrepared:
@@ -108,21 +105,26 @@ func (t *terminal) denial(st lang.Stmt) string {
 	if t.host.IsAdmin() {
 		return ""
 	}
-	const prefix, advice = "permission denied: ", "Connect as the user admin"
 	s := t.session
 	locksReads := t.openTxn() != 0 && sessionhook.Sessions.TxnOptionsOf(s.sessions, s.name).Locking
 	ops := writesAndLocks(st, locksReads)
 	_, isReset := st.(lang.Reset)
 	affectsOthers, _ := needsAdmin(st)
+	var reason string
 	switch {
 	case len(ops) > 0 && !t.host.AllowsKeyWrites():
-		return prefix + "only admin may write or lock keys. " + advice + ", or start the server with --allow-key-writes."
+		reason = "only admin may write or lock keys, unless the server has --allow-key-writes."
 	case slices.ContainsFunc(ops, s.touchesSQL):
-		return prefix + "only admin may write or lock the keys of tables and indexes. " + advice + ", or use SQL."
+		reason = "only admin may write or lock the keys of tables and indexes; other users need SQL."
 	case len(ops) == 0 && (affectsOthers || isReset):
-		return prefix + lang.Keyword(st) + " affects other users. " + advice + "."
+		reason = lang.Keyword(st) + " affects other users."
+	default:
+		return ""
 	}
-	return ""
+	if strings.EqualFold(t.wantedName, "admin") {
+		reason += " --as admin only names the terminal."
+	}
+	return "permission denied: " + reason + " " + t.host.AdviseAdminLogin()
 }
 
 // WritesOnlyFreeKeys implements database.Session.

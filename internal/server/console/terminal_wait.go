@@ -4,9 +4,12 @@ import (
 	"slices"
 	"time"
 
+	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/sessionapi/waitfor"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -32,8 +35,25 @@ func (t *terminal) receive(r *session.Result) {
 	case r.WaitsFor.Reason != view.WaitSync && !t.running.hasShownWait:
 		t.running.hasShownWait = true
 		t.host.NoteWait(r.WaitsFor)
-		t.output.show(t, withSteppingNote(*r))
+		t.output.show(t, withSteppingNote(t.withOwners(*r)))
 	}
+}
+
+// withOwners makes the wait for a lock name the client of each transaction that blocks it. At the local prompt, the
+// user has seen which session began a transaction.
+func (t *terminal) withOwners(r session.Result) session.Result {
+	on := r.WaitsFor
+	if on.Reason != view.WaitLock || on.Txn == 0 {
+		return r
+	}
+	waiter, _ := phrase.ParseTxn(r.Txn)
+	request := waitfor.Find(enginehook.Engine.WaitsOf(t.session.Cluster(), waiter), r.Txn, on.Key)
+	if request == nil {
+		request = &engine.WaitView{Key: on.Key, Holders: []view.Holder{{Txn: on.Txn}}}
+	}
+	withOwner := func(txn uint64) string { return phrase.TxnOf(phrase.Txn(txn), t.session.Owner(txn)) }
+	r.Told = []string{waitfor.Describe(request, withOwner)}
+	return r
 }
 
 // withSteppingNote tells a terminal that waits for STEP or RUN where those can be entered.
@@ -56,11 +76,10 @@ func (t *terminal) await() {
 			t.flush()
 			continue
 		}
-		_, isCommit := t.running.Stmt.(lang.Commit)
 		switch {
 		case t.end == nil:
 			t.awaitNews()
-		case isCommit:
+		case t.IsCommitting():
 			// A COMMIT goes on without its client.
 			_ = t.host.Block(false, 0) // fails only if the server is closed
 		default:

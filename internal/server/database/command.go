@@ -88,7 +88,7 @@ func (c *Conn) RunCommand(command conn.Command) (conn.Result, *sqlerr.Error) {
 	cmd := command.(*Command)
 	if cmd.needsAdmin() && !c.IsAdmin && !c.mayWriteKeys(cmd) {
 		return conn.Result{}, sqlerr.New(sqlerr.InsufficientPrivilege,
-			"permission denied: %s affects other users", cmd.word).Advise("Connect as the user admin.")
+			"permission denied: %s affects other users", cmd.word).Advise("%s", c.AdviseAdminLogin())
 	}
 	if cmd.statement != nil && cmd.statement.WritesKeys() && c.SQL.InBlock() {
 		c.warnOfAutocommit(cmd)
@@ -112,6 +112,10 @@ func (c *Conn) RunCommand(command conn.Command) (conn.Result, *sqlerr.Error) {
 	defer c.db.unlock()
 	if cmd.fault != nil {
 		return c.runFaultCommand(cmd.fault)
+	}
+	if name := cmd.statement.TerminalToKill(); name != "" {
+		told, err := c.killTerminal(name)
+		return TextResult(told), err
 	}
 	c.db.tracing.keep(c.db)
 	if !cmd.statement.IsInspection() {
@@ -175,6 +179,7 @@ func (c *Conn) runStatement(st Statement) (result conn.Result, err *sqlerr.Error
 	if st.IsTransactional() {
 		t := c.db.overlap.begin(0)
 		t.hasData = true
+		c.db.faults.NoteUncounted()
 		defer func() { c.db.recordEnd(t, outcomeOf(err)) }()
 	}
 	c.db.commands++

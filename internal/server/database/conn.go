@@ -39,6 +39,10 @@ type NoticeFlusher interface{ FlushNotices() }
 type Identity struct {
 	User, Database, Application string
 	IsAdmin                     bool
+	// HasAdminLogin means that the server has a password for the user admin.
+	HasAdminLogin bool
+	// ServerAddress is the host and the port at which the client has reached the server.
+	ServerAddress string
 }
 
 // Conn is one connection to the cluster, and the conn.Backend of its SQL. Its methods must be called
@@ -236,6 +240,9 @@ func (s catalogSource) Activity() (all []pgcatalog.Activity) {
 		}
 		if c.txn != nil && !c.discarded {
 			a.Txn = c.txn.ID()
+		}
+		if c.host != nil {
+			a.Application = c.session.Name()
 		}
 		if c.host != nil && c.host.txns.log != nil {
 			a.Txn = c.host.txns.log.ID

@@ -41,6 +41,8 @@ type Statement interface {
 	IsTransactional() bool
 	// WritesKeys reports whether that transaction writes.
 	WritesKeys() bool
+	// TerminalToKill returns the name in KILL ann, or "" for any other statement.
+	TerminalToKill() string
 }
 
 // Console is one cluster. DB's mutex guards it and its sessions.

@@ -29,7 +29,8 @@ func (c *Conn) ListSuccess(st *conn.Statement, tag string) {
 	if !c.isListed || c.attempt.isLogged {
 		return
 	}
-	if cmd, isCommand := st.Command.(*Command); isCommand && cmd.statement != nil {
+	cmd, isCommand := st.Command.(*Command)
+	if isOfSession := isCommand && cmd.statement != nil && cmd.statement.TerminalToKill() == ""; isOfSession {
 		return
 	}
 	c.list(ListedStatement{Text: st.Text, Tag: tag})

@@ -18,6 +18,8 @@ type Terminal interface {
 	Handle(*remote.Request) *sqlerr.Error
 	// Close rolls back the open transaction.
 	Close()
+	// IsCommitting reports whether its COMMIT is in flight, which goes on without the client.
+	IsCommitting() bool
 }
 
 // TerminalHost is what a Terminal needs of its connection. All its methods need DB's mutex. Those that
@@ -27,15 +29,16 @@ type TerminalHost struct {
 	terminal Terminal
 	send     func(*remote.Reply) *sqlerr.Error
 	txns     terminalTxns
+	isKilled bool // KILL has ended the terminal
 }
 
-// BecomeTerminal makes a new connection a terminal that is named after its application. send writes a
+// BecomeTerminal makes a new connection a terminal that asks for a name, which may be "". send writes a
 // reply to the client, and is called without the mutex.
-func (c *Conn) BecomeTerminal(send func(*remote.Reply) *sqlerr.Error) {
+func (c *Conn) BecomeTerminal(name string, send func(*remote.Reply) *sqlerr.Error) {
 	c.lock()
 	defer c.db.unlock()
 	c.host = &TerminalHost{c: c, send: send, txns: terminalTxns{c: c}}
-	c.host.terminal = c.db.config.Language.NewTerminal(c.Application, c.host)
+	c.host.terminal = c.db.config.Language.NewTerminal(name, c.host)
 	c.session.Close()
 	c.session = c.db.console.AttachTerminal(c.host.terminal)
 	c.db.tracing.keep(c.db)
@@ -55,6 +58,14 @@ func (c *Conn) HandleRequest(request *remote.Request) *sqlerr.Error {
 
 // IsAdmin reports whether the user may affect other users.
 func (h *TerminalHost) IsAdmin() bool { return h.c.IsAdmin }
+
+// AdviseAdminLogin returns the sentence that tells the user how to become admin.
+func (h *TerminalHost) AdviseAdminLogin() string { return h.c.AdviseAdminLogin() }
+
+// KillTerminal runs KILL of a terminal, and returns what it has done. It releases the mutex meanwhile.
+func (h *TerminalHost) KillTerminal(name string) (string, *sqlerr.Error) {
+	return h.c.killTerminal(name)
+}
 
 // AllowsKeyWrites reports whether other users may write and lock the keys that belong to no table.
 func (h *TerminalHost) AllowsKeyWrites() bool { return h.c.db.config.AllowsKeyWrites }

@@ -7,7 +7,7 @@ const MaxReported = 5
 
 // Report is what the server prints at exit.
 type Report struct {
-	Totals   string // one line
+	Totals   string // a line, and another if that leaves transactions out
 	Warnings string // paragraphs, each after an empty line; or ""
 }
 
@@ -16,7 +16,7 @@ func (in *Injector) Report() Report {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	return Report{
-		Totals:   in.totals.String() + "\n",
+		Totals:   in.totals.String() + "\n" + in.totals.describeScope(),
 		Warnings: describeRepeats(in.duplicates.repeats) + describeUnfired(in.usage, in.totals),
 	}
 }
@@ -32,6 +32,23 @@ func (in *Injector) Duplicates() string {
 type totals struct {
 	commits, aborts, faults int
 	hasTerminals            bool // some of the transactions were those of terminals
+	hasUncounted            bool // see NoteUncounted
+}
+
+// NoteUncounted records that a statement such as PUT has run a transaction outside any terminal. The totals leave
+// those out.
+func (in *Injector) NoteUncounted() {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.totals.hasUncounted = true
+}
+
+// describeScope returns a line that says what the totals count, or "" if they count every transaction.
+func (t totals) describeScope() string {
+	if !t.hasUncounted {
+		return ""
+	}
+	return "that counts SQL and terminals, but no PUT, GET or the like from a SQL client or the dashboard\n"
 }
 
 func (t *totals) count(o Outcome) {

@@ -116,7 +116,7 @@ func (c *connection) serve() {
 	}()
 	err = c.startup()
 	if err == nil && c.isTerminal {
-		err = c.serveTerminal()
+		err = c.db.ExplainEnd(c.serveTerminal())
 	}
 	var m pgproto3.FrontendMessage
 	for err == nil {

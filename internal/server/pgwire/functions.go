@@ -47,7 +47,7 @@ func (c *connection) signal(id int64, f func(*connection), own *sqlerr.Error) (t
 	case !c.db.IsAdmin:
 		return types.Value{}, sqlerr.New(sqlerr.InsufficientPrivilege,
 			"permission denied to signal another connection").
-			Advise("Connect as the user admin.")
+			Advise("%s", c.db.AdviseAdminLogin())
 	}
 	return types.OfBool(c.server.withConn(id, f)), nil
 }

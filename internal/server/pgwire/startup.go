@@ -58,6 +58,8 @@ func (c *connection) startup() *sqlerr.Error {
 	}
 	c.connect(database.Identity{
 		User: user, Database: cmp.Or(hello.Parameters["database"], user), IsAdmin: isAdmin,
+		HasAdminLogin: c.server.adminVerifier != nil,
+		ServerAddress: cmp.Or(hello.Parameters[remote.AddressParameter], raw.LocalAddr().String()),
 	})
 	if err := c.db.SelectDatabase(); err != nil {
 		return err
@@ -74,8 +76,8 @@ func (c *connection) startup() *sqlerr.Error {
 	c.endLogin()
 	c.send(&pgproto3.AuthenticationOk{})
 	c.reportSettings()
-	if version, isTerminal := hello.Parameters[remote.Parameter]; isTerminal {
-		if err := c.startTerminal(version); err != nil {
+	if _, isTerminal := hello.Parameters[remote.Parameter]; isTerminal {
+		if err := c.startTerminal(hello.Parameters); err != nil {
 			return err
 		}
 	}
@@ -170,7 +172,7 @@ func (c *connection) applyStartup(parameters map[string]string) *sqlerr.Error {
 	given := parseOptions(parameters["options"])
 	for name, value := range parameters {
 		switch name {
-		case "user", "database", "options", remote.Parameter:
+		case "user", "database", "options", remote.Parameter, remote.NameParameter, remote.AddressParameter:
 		case "replication":
 			return sqlerr.Unsupported("replication connections")
 		default:

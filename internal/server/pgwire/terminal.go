@@ -1,6 +1,7 @@
 package pgwire
 
 import (
+	"cmp"
 	"encoding/json"
 
 	"github.com/jackc/pgx/v5/pgproto3"
@@ -12,14 +13,14 @@ import (
 
 // This file serves `conclave connect`. Package remote describes its messages.
 
-// startTerminal makes the connection a terminal, whose client speaks the given version of the protocol.
-func (c *connection) startTerminal(version string) *sqlerr.Error {
-	if version != remote.Version {
+// startTerminal makes the connection a terminal. parameters are those of its startup message.
+func (c *connection) startTerminal(parameters map[string]string) *sqlerr.Error {
+	if parameters[remote.Parameter] != remote.Version {
 		return sqlerr.New(sqlerr.FeatureNotSupported, "the server is another version of conclave than this terminal").
 			Advise("Use the same version for both.")
 	}
 	c.isTerminal = true
-	c.db.BecomeTerminal(c.sendReply)
+	c.db.BecomeTerminal(cmp.Or(parameters[remote.NameParameter], c.db.Application), c.sendReply)
 	c.send(&pgproto3.ParameterStatus{Name: remote.Parameter, Value: remote.Version})
 	return nil
 }

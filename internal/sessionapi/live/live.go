@@ -16,6 +16,23 @@ type Server struct {
 	URL     string
 	Stdin   *os.File
 	Signals <-chan os.Signal // the dashboard quits at the first one
+
+	invitation []string
+}
+
+// SetInvitation sets the lines that say how to open a terminal on s.
+func SetInvitation(s *Server, lines []string) { s.invitation = lines }
+
+// Invitation returns the lines of SetInvitation.
+func Invitation(s *Server) []string { return s.invitation }
+
+// Admin runs the statements that concern the server rather than its cluster. The Cluster of `conclave serve`
+// implements it too. Other modules can reach Cluster, which therefore gains no methods.
+type Admin interface {
+	// KillTerminal ends a terminal, and returns a sentence that says so. It needs the lock.
+	KillTerminal(name string) (told string, err error)
+	// Reset replaces the cluster. It must be called without the lock.
+	Reset() error
 }
 
 // Cluster is a cluster that connections use concurrently.

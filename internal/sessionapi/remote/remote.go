@@ -6,7 +6,7 @@
 //
 //	Request  BEGIN; LOCK k
 //	Reply    ok            T2 began at 2, n1 coordinates
-//	Reply    waiting       for k: T1 holds it
+//	Reply    waiting       for k: T1 of ann holds it
 //	Reply    resumed ...   (after T1 has ended)
 //	ReadyForQuery
 //
@@ -14,15 +14,30 @@
 // an ordinary cancel request.
 package remote
 
-import "conclave/repl/session"
+import (
+	"time"
+
+	"conclave/repl/session"
+)
 
 const (
 	// Parameter has Version as its value. Its name has no dot, because PostgreSQL and older versions of
 	// conclave accept any dotted setting.
 	Parameter = "conclave_terminal"
-	// Version changes whenever the types of this package do.
+	// Version changes only if another release could no longer take part. An optional field or a dotted
+	// parameter does not change it.
 	Version = "1"
+
+	// NameParameter has the name that the terminal asks for. Unlike application_name, which an older
+	// server uses instead, it is not limited to ASCII.
+	NameParameter = "conclave.terminal_name"
+	// AddressParameter has the server's host and port as the terminal has dialled them.
+	AddressParameter = "conclave.server_address"
 )
+
+// SilenceTimeout is how long a server may send nothing before the user is told, or a terminal that quits gives up.
+// It is longer than the time for which a server lets one of conclave's statements compute.
+const SilenceTimeout = 3 * time.Second
 
 // Kind says what a Request asks for.
 type Kind string
@@ -52,6 +67,14 @@ type Request struct {
 	// Paste identifies the paste to which the line belongs. It is 0 for any other line.
 	Paste   int
 	Display Display
+
+	// The remaining fields are for Conn.Exchange, and are not sent.
+
+	// Quits means that the terminal is about to exit. Exchange then gives up after SilenceTimeout, or at Ctrl-C.
+	Quits bool `json:"-"`
+	// OnSilence, unless it is nil, is called when a statement has had no reply for SilenceTimeout. A statement
+	// that has said what it waits for has had one.
+	OnSilence func() `json:"-"`
 }
 
 // Display describes where the terminal prints results.
@@ -114,6 +137,8 @@ type Loss struct {
 	WasSent bool
 	// Reason is the server's last message, or "".
 	Reason string
+	// HasGivenUp means that the terminal has hung up on a silent server, which may not know that yet.
+	HasGivenUp bool
 }
 
 // Attachment lets repl.Options, which embeds it, carry a Conn. It has no exported field or method, so it
