@@ -48,7 +48,7 @@ func (t totals) describeScope() string {
 	if !t.hasUncounted {
 		return ""
 	}
-	return "that counts SQL and terminals, but no PUT, GET or the like from a SQL client or the dashboard\n"
+	return "that counts SQL and terminals, not statements such as PUT from other clients\n"
 }
 
 func (t *totals) count(o Outcome) {
