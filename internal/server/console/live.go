@@ -76,7 +76,11 @@ func (*liveCluster) Permit(st lang.Statement) error {
 		return nil // running it reports the syntax error
 	}
 	_, isReset := st.Node.(lang.Reset)
-	if _, err := needsAdmin(st.Node); (err != nil && !isReset) || st.Session != "" {
+	_, err := needsAdmin(st.Node)
+	if schedulesKillOfTerminal(st.Node) {
+		return dashboardError(err)
+	}
+	if (err != nil && !isReset) || st.Session != "" {
 		return errors.New("the dashboard of a server only inspects, injects faults, controls time, ends terminals and resets")
 	}
 	return nil

@@ -80,7 +80,7 @@ func needsAdmin(st lang.Stmt) (bool, *sqlerr.Error) {
 	usesFile, isForbidden := false, row.Group == lang.GroupSQL && !row.Does.Has(lang.Inspects)
 	switch st := st.(type) {
 	case lang.After:
-		if _, killsTerminal := st.Then.(lang.KillClient); killsTerminal {
+		if schedulesKillOfTerminal(st) {
 			// By then, the name could be that of another terminal.
 			return true, sqlerr.New(sqlerr.FeatureNotSupported, "AFTER cannot schedule the KILL of a terminal")
 		}
@@ -113,6 +113,12 @@ func needsAdmin(st lang.Stmt) (bool, *sqlerr.Error) {
 	}
 	return false, sqlerr.New(sqlerr.FeatureNotSupported, "%s is not available over a connection",
 		fault.Abbreviate(lang.Canonical(st), 40))
+}
+
+func schedulesKillOfTerminal(st lang.Stmt) bool {
+	after, _ := st.(lang.After)
+	_, isKill := after.Then.(lang.KillClient)
+	return isKill
 }
 
 // resultOf converts the statement's result for a client.
