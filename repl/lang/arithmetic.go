@@ -39,11 +39,11 @@ func (p *Parser) explainArithmetic(toks []token, err *Error) bool {
 	case err.Meant != "":
 		alternative = Escape(err.Meant)
 	case computesWithKey, expressionPattern().MatchString(strings.Join(value, " ")):
-		alternative = "quote a value that is meant as text"
+		alternative = "quote a text"
 	default:
 		return false
 	}
-	err.Message = "a value is text, and is not computed: write the computed number, or " + alternative + ". " +
+	err.Message = "a value is text: write the computed number, or " + alternative + ". " +
 		warning.LostUpdateExample
 	return true
 }

@@ -155,14 +155,13 @@ func correctSagaStep(toks []token, err *Error) {
 }
 
 // loseCommit is the part of a transaction that loses its COMMIT message from n1 to n3.
-const loseCommit = "BREAK decision.logged; COMMIT => WAITING; DROP n1 n3; BREAK CLEAR; RUN"
+const loseCommit = "BREAK decision.logged; COMMIT; DROP n1 n3; BREAK CLEAR; RUN"
 
 // correctDropOfCommit handles a DROP that selects the COMMIT message by its kind, as in DROP COMMIT TO n3.
 func correctDropOfCommit(toks []token, err *Error) {
 	isCommit := func(t token) bool { return t.kind == kWord && foldIn(t.text, []string{"COMMIT", "DECISION"}) }
 	if fold(toks[0].text, "DROP") && slices.ContainsFunc(toks, isCommit) {
-		err.Message = "DROP loses the next message of any kind (see HELP DROP). To lose the COMMIT from n1 to n3, " +
-			"end the transaction with " + loseCommit
+		err.Message = "DROP takes nodes (see HELP DROP). To lose the COMMIT from n1 to n3, commit with " + loseCommit
 	}
 }
 

@@ -13,8 +13,8 @@ import (
 const codeNotEvaluated = "NOT_EVALUATED"
 
 // LostUpdateExample ends the advice on arithmetic. The author of a script may want to show a lost update,
-// which an atomic INCR cannot cause.
-const LostUpdateExample = "To show a lost update, use PUT b 100; SET isolation read committed; " +
+// which an atomic INCR cannot cause. The whole advice must fit the three rows of an error on a small dashboard.
+const LostUpdateExample = "A lost update: PUT b 100; SET isolation read committed; " +
 	"PLAY r1(b) r2(b) w1(b=b+100) c1 w2(b=b-10) c2"
 
 // Expression is a word such as max-5, a+b, +=5 or n++.
