@@ -87,6 +87,9 @@ type Result struct {
 
 	Precedence *schedule.Graph // SCHEDULE
 	Load       *load.Report    // lets a caller redraw the chart at another size
+
+	//lint:ignore U1000 Package txnname reaches it through the interface Holder.
+	mentions
 }
 
 // Plain reports whether the statement succeeded, and neither inspects the cluster nor reads or
@@ -183,7 +186,7 @@ type Error struct {
 	mentions
 }
 
-// mentions holds the sentences of the message that mention transactions.
+// mentions holds the sentences that mention transactions: those of a message, or those of Told and Notes.
 type mentions = txnname.Mentions
 
 // diagnosis holds the faults and repairs with which the advice begins.

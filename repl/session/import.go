@@ -174,7 +174,7 @@ func checkImportWouldBlock(cluster *engine.Cluster, txn uint64, pairs []sheet.Pa
 	locks, _ := cluster.LockViews("")
 	for _, l := range locks {
 		if l.Txn != txn && lines[l.Key] > 0 {
-			return errs.New(errcode.Busy, "%s has locked %s, the key on line %d.", txnname.ID(phrase.Txn(l.Txn)),
+			return errs.New(errcode.Busy, "%s has locked %s, the key on line %d.", txnname.IDOf(l.Txn),
 				lang.Quote(l.Key), lines[l.Key]).Advise("End it first. Nothing is imported.")
 		}
 	}

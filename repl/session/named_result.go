@@ -25,8 +25,14 @@ func (hooks) WithTxnNames(s *Sessions, r *Result) *Result {
 		owners := describeOwners(s, r)
 		named.Notes = slices.DeleteFunc(slices.Clone(r.Notes), func(note string) bool { return note == owners })
 	}
-	if tellsOfTxnState(r.Stmt) {
-		nameOwnTxn(&named, names)
+	named.Told = renameAll(r, r.Told, names)
+	named.Notes = renameAll(r, named.Notes, names)
+	switch r.Stmt.(type) {
+	case lang.Commit, lang.Prepare, lang.CommitPrepared: // their warnings begin with the transaction, and never with a key
+		named.Warnings = slices.Clone(r.Warnings)
+		for i, w := range r.Warnings {
+			named.Warnings[i].Message = nameSubject(w.Message, r.Txn, names)
+		}
 	}
 	named.Anomalies = slices.Clone(r.Anomalies)
 	for i := range named.Anomalies {
@@ -45,37 +51,20 @@ func nameError(r *Result, names txnname.Namer) *Error {
 	case len(r.Anomalies) > 0:
 		err.Message = inspect.DescribeAnomalies(r.Anomalies)
 	case err.Code == errcode.ReadOnly && isSQL(r.Stmt): // package sql records no sentence
-		err.Message = names.Rename(&err, nameSubject(err.Message, r.Txn, names))
-	default:
-		err.Message = names.Rename(&err, err.Message)
+		err.Message = nameSubject(err.Message, r.Txn, names)
 	}
-	err.Advice = names.Rename(&err, err.Advice)
+	// The advice may quote a sentence that r has recorded.
+	err.Message = names.Rename(r, names.Rename(&err, err.Message))
+	err.Advice = names.Rename(r, names.Rename(&err, err.Advice))
 	return &err
 }
 
-// tellsOfTxnState reports whether the remarks on st are about its transaction, and so never begin with a key.
-func tellsOfTxnState(st lang.Stmt) bool {
-	switch st.(type) {
-	case lang.SetTransaction, lang.Prepare, lang.Commit, lang.Rollback, lang.CommitPrepared, lang.RollbackPrepared:
-		return true
+// renameAll returns sentences of r with names.
+func renameAll(r *Result, sentences []string, names txnname.Namer) (named []string) {
+	for _, sentence := range sentences {
+		named = append(named, names.Rename(r, sentence))
 	}
-	return false
-}
-
-// nameOwnTxn names the transaction of r in the sentences, notes and warnings that begin with it.
-func nameOwnTxn(r *Result, names txnname.Namer) {
-	nameAll := func(sentences []string) (named []string) {
-		for _, sentence := range sentences {
-			named = append(named, nameSubject(sentence, r.Txn, names))
-		}
-		return named
-	}
-	r.Told = nameAll(r.Told)
-	r.Notes = nameAll(r.Notes)
-	r.Warnings = slices.Clone(r.Warnings)
-	for i := range r.Warnings {
-		r.Warnings[i].Message = nameSubject(r.Warnings[i].Message, r.Txn, names)
-	}
+	return named
 }
 
 // nameSubject replaces the first word of a sentence with the name of txn, if that word is txn.

@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
@@ -123,7 +124,7 @@ func describePrepared(r *Result, name string) []string {
 		votes = []string{"nothing written"}
 	}
 	return []string{
-		fmt.Sprintf("%s is prepared as %s: %s", r.Txn, name, strings.Join(votes, ", ")),
+		txnname.Sprintf(r, "%s is prepared as %s: %s", txnname.ID(r.Txn), name, strings.Join(votes, ", ")),
 		fmt.Sprintf("COMMIT PREPARED %s or ROLLBACK PREPARED %s ends it.", name, name),
 	}
 }

@@ -126,7 +126,7 @@ func (c *client) endAndChain(s *Sessions, r *Result, committed, chains bool) {
 		r.Notes = append(r.Notes, "no transaction has begun: "+err.Message)
 		return
 	}
-	r.Notes = append(r.Notes, c.TxnName()+" has begun")
+	r.Notes = append(r.Notes, txnname.Sprintf(r, "%s has begun", c.TxnID()))
 }
 
 // liveNode returns the name of a node that exists and is up, or an error.
@@ -403,13 +403,13 @@ func handleSetTransaction(s *Sessions, call *callState, st lang.SetTransaction) 
 	case st.Isolation != "":
 		if err = t.SetIsolation(settings.EngineIsolation(st.Isolation)); err == nil {
 			c.conn.Txn.Options.Isolation = settings.EngineIsolation(st.Isolation)
-			call.Tell(c.TxnName() + " has isolation level " + string(st.Isolation))
+			call.Tell(txnname.Sprintf(&call.Result, "%s has isolation level %s", c.TxnID(), st.Isolation))
 		}
 	}
 	if err == nil && st.ReadOnly {
 		if err = t.SetReadOnly(); err == nil {
 			c.conn.Txn.Options.ReadOnly = true
-			call.Tell(c.TxnName() + " is read-only")
+			call.Tell(txnname.Sprintf(&call.Result, "%s is read-only", c.TxnID()))
 		}
 	}
 	c.conn.SetFailed(c.Txn.State() == view.TxnFailed)
@@ -417,7 +417,7 @@ func handleSetTransaction(s *Sessions, call *callState, st lang.SetTransaction) 
 		return errs.From(err)
 	}
 	if c.conn.Txn.Options.ReadOnly && !st.ReadOnly {
-		call.Note(c.TxnName() + " stays read-only: only a new transaction can be READ WRITE")
+		call.Note(txnname.Sprintf(&call.Result, "%s stays read-only: only a new transaction can be READ WRITE", c.TxnID()))
 	}
 	return nil
 }

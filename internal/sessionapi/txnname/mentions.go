@@ -8,9 +8,9 @@ import (
 	"conclave/internal/text/phrase"
 )
 
-// The message of an error has IDs, but the dashboard shows names. A key or a value may look like an ID, and
-// advice such as "STATUS T4" needs the ID, so the message cannot be searched for IDs. Instead, the error keeps
-// the sentences that mention a transaction as data.
+// The messages of a result or an error have IDs, but the dashboard shows names. A key or a value may look like
+// an ID, and advice such as "STATUS T4" needs the ID, so a message cannot be searched for IDs. Instead, its
+// holder keeps the sentences that mention a transaction as data.
 
 // Sentence is a part of a message that mentions transactions.
 type Sentence interface {
@@ -20,6 +20,9 @@ type Sentence interface {
 
 // ID is a transaction's ID, such as "T4", as an argument of a format. It marks a word that a name can replace.
 type ID string
+
+// IDOf returns the ID with the given number.
+func IDOf(txn uint64) ID { return ID(phrase.Txn(txn)) }
 
 // Named implements Sentence.
 func (id ID) Named(names Namer) string {
@@ -45,8 +48,8 @@ func (f formatted) Named(names Namer) string {
 	return fmt.Sprintf(f.format, args...)
 }
 
-// Mentions lets the error type that embeds it keep sentences. It has no exported field or method, so it adds
-// nothing to the API of that type. A copy of the error can add sentences of its own.
+// Mentions lets the type that embeds it keep sentences. It has no exported field or method, so it adds
+// nothing to the API of that type. A copy of a holder can add sentences of its own.
 type Mentions struct{ latest *mention }
 
 type mention struct {

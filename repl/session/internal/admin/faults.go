@@ -10,6 +10,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
 	"conclave/repl/explain"
 	"conclave/repl/lang"
@@ -275,14 +276,14 @@ func (a *Admin) describeRecovery(r *result.Result) {
 	if _, heals := r.Stmt.(lang.Heal); heals {
 		r.Told[0] = "the network is healed, " + r.Told[0]
 	}
-	if doubt := a.inDoubt(); len(doubt) > 0 {
+	if doubt := a.inDoubt(r); len(doubt) > 0 {
 		r.Told[0] += "; in doubt: " + strings.Join(doubt, ", ")
 	}
 	r.Told = append(r.Told, a.cluster.TornTails()...)
 }
 
-// inDoubt lists the transactions that are in doubt on live nodes, each with those nodes.
-func (a *Admin) inDoubt() (list []string) {
+// inDoubt lists the transactions that are in doubt on live nodes, each with those nodes, for a sentence of r.
+func (a *Admin) inDoubt(r *result.Result) (list []string) {
 	var txns []uint64
 	nodes := map[uint64][]string{}
 	for _, d := range a.cluster.InDoubt() { // one for each range
@@ -294,7 +295,7 @@ func (a *Admin) inDoubt() (list []string) {
 		}
 	}
 	for _, txn := range txns {
-		list = append(list, phrase.Txn(txn)+" on "+phrase.And(nodes[txn]))
+		list = append(list, txnname.Sprintf(r, "%s on %s", txnname.IDOf(txn), phrase.And(nodes[txn])))
 	}
 	return list
 }

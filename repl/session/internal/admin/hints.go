@@ -9,6 +9,7 @@ import (
 	"conclave/internal/engineapi/crashpoint"
 	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/protocol"
+	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/warning"
 	"conclave/repl/result"
@@ -176,7 +177,7 @@ func (a *Admin) whyNotAsked(node string, r *result.Result) string {
 				r.Participants[i].Node)
 		}
 	}
-	return r.Txn + " wrote nothing there"
+	return txnname.Sprintf(r, "%s wrote nothing there", txnname.ID(r.Txn))
 }
 
 // ExplainCommit adds to the result of a COMMIT why it has missed a fault or a breakpoint that the user has

@@ -1,10 +1,10 @@
 package admin
 
 import (
-	"fmt"
 	"slices"
 
 	"conclave/engine/view"
+	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
 	"conclave/repl/result"
 )
@@ -33,7 +33,8 @@ func (a *Admin) RemainingWrites(r *result.Result, mayPredateRun bool) string {
 		}
 	}
 	if committed != nil {
-		return fmt.Sprintf("RESOLVE had committed %s on %s, so any writes there remain", r.Txn, phrase.And(committed))
+		return txnname.Sprintf(r, "RESOLVE had committed %s on %s, so any writes there remain",
+			txnname.ID(r.Txn), phrase.And(committed))
 	}
 	for _, record := range status.Records {
 		if status.Split && record.Record == view.RecordCommitted {
@@ -43,5 +44,6 @@ func (a *Admin) RemainingWrites(r *result.Result, mayPredateRun bool) string {
 	if committed == nil {
 		return ""
 	}
-	return fmt.Sprintf("%s had committed on %s, so any writes there remain", r.Txn, phrase.And(slices.Compact(committed)))
+	return txnname.Sprintf(r, "%s had committed on %s, so any writes there remain",
+		txnname.ID(r.Txn), phrase.And(slices.Compact(committed)))
 }

@@ -5,8 +5,9 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/sessionapi/play"
-	"conclave/internal/text/phrase"
+	"conclave/internal/sessionapi/txnname"
 	"conclave/repl/lang"
+	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"
 )
 
@@ -70,17 +71,16 @@ func (a *Admin) NoteTriggered(call *stmt.Call, held bool, before *Triggers) {
 		}
 	}
 	if now.held.Now && now.held != before.held {
-		call.Note("stopped at breakpoint " + describeBreakpoint(now.held))
+		call.Note("stopped at breakpoint " + describeBreakpoint(&call.Result, now.held))
 	}
 }
 
-// describeBreakpoint returns a phrase such as "decision.logged of T4 on n3".
-func describeBreakpoint(at engine.BreakpointView) string {
-	what := at.Point
-	if at.Txn != 0 {
-		what += " of " + phrase.Txn(at.Txn)
+// describeBreakpoint returns a phrase such as "decision.logged of T4 on n3", for a sentence of r.
+func describeBreakpoint(r *result.Result, at engine.BreakpointView) string {
+	if at.Txn == 0 {
+		return at.Point + " on " + at.Node
 	}
-	return what + " on " + at.Node
+	return txnname.Sprintf(r, "%s of %s on %s", at.Point, txnname.IDOf(at.Txn), at.Node)
 }
 
 // Miss is a crash point that has not fired.

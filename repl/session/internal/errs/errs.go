@@ -12,7 +12,6 @@ import (
 	"conclave/internal/protocol/repair"
 	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/sql/sqlerr"
-	"conclave/internal/text/phrase"
 	"conclave/repl/result"
 	"conclave/repl/saga"
 	"conclave/repl/sql"
@@ -48,7 +47,7 @@ func From(err error) *result.Error {
 			Other: engineErr.Other, State: sqlerr.DiskState(engineErr)}
 		e.Advice = repair.Inherit(e, engineErr)
 		if BrokeInvariant(engineErr) { // the engine keeps no source of this message
-			txnname.Sprintf(e, "%s has committed anyway.", txnname.ID(phrase.Txn(engineErr.Txn)))
+			txnname.Sprintf(e, "%s has committed anyway.", txnname.IDOf(engineErr.Txn))
 		} else {
 			txnname.Mention(e, engineSymptom{engineErr})
 		}
