@@ -13,6 +13,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"conclave/internal/sessionapi/input"
 	"conclave/internal/testutil/testsize"
 	"conclave/repl"
 	"conclave/repl/lang"
@@ -302,16 +303,21 @@ func TestPlayedRunEqualsREPL(t *testing.T) {
 		s, plain := newHarness(t, "", 80, 24).withoutScenes().ctrl(tea.KeyCtrlO),
 			newHarness(t, "", 80, 24).m.world.Sessions
 		var lines []string
+		// The REPL reads a typed line in this way.
+		plainReader := input.NewPrompt()
 		for line := randomSetups[int(seed)%len(randomSetups)]; len(lines) < 12; line = randomLine(r) {
 			lines = append(lines, line)
-			lineNo := s.m.prompt.reader.NumLines() + 1
+			// An Enter below is an empty line if the statement has already ended.
+			for plainReader.NumLines() < s.m.prompt.reader.NumLines() {
+				plainReader.Add("")
+			}
 			if s.start(line, r.IntN(20)); s.m.hasLineInFlight() {
 				s.ticks = 10_000
 				s.press([][]string{
 					{"enter"}, {"space", "space"}, {"space", "right", "enter"},
 				}[r.IntN(3)]...)
 			}
-			stmts, _ := lang.ParseLine(line, lineNo)
+			stmts := plainReader.Add(line)[0].Stmts
 			plain.SetPolicy(session.Prompt)
 			var want, got []byte
 			plain.Line(stmts, func(rest []lang.Statement) bool {

@@ -29,7 +29,7 @@ var (
 		`logs|asks|validating|one phase|no protocol|deciding|primary|secondary|buffered).*)`)
 	keyRow           = regexp.MustCompile(`^([a-z]{3}|[A-Z])=(.*)`)
 	lockRow          = regexp.MustCompile(`^([A-Za-z, ]+?)(?: \+(\d+))?(?: \(?([SX]|read)(?:-locked|\))| (held))? by (T\d+(?:, T\d+)*)(?: \+(\d+))?(.*)`)
-	recordRow        = regexp.MustCompile(`^(?:(\d+) )?([●·○]) ([A-Z]+)(?: +(` + txnName + `))?`)
+	recordRow        = regexp.MustCompile(`^(?:(\d+) )?([●·○]) ([A-Z]+|overwritten)(?: +(` + txnName + `))?`)
 	versionItem      = regexp.MustCompile(`([^\s=]+)(?: committed)? (@\d+)`)
 	intentItem       = regexp.MustCompile(`^(\S+?)(?: by ` + txnName + `,)? uncommitted`)
 	omittedRows      = regexp.MustCompile(`… (\d+) more`)

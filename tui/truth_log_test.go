@@ -34,7 +34,7 @@ func (k *cardCheck) checkLog() {
 		m := recordRow.FindStringSubmatch(row)
 		i := slices.IndexFunc(log, func(r engine.RecordView) bool {
 			isType := strings.Replace(m[3], "PREWRITE", "PREPARED", 1) == r.Type ||
-				(m[3] == "ENTRY" && r.Uncommitted)
+				((m[3] == "ENTRY" || m[3] == "overwritten") && r.Uncommitted)
 			isMarked := r.Synced == (m[2] != "○") &&
 				(!r.Synced || r.Forced != (m[2] == "·" || strings.HasSuffix(row, "unforced")))
 			isOfTxn := m[4] == "" || k.idOf(m[4]) == r.Txn
