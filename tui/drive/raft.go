@@ -189,8 +189,8 @@ func describeElection(g *engine.GroupView) string {
 }
 
 // A cluster without replication moves a range by making it a Raft group, first of two replicas and
-// then of one. That is a detail of the move, so the dashboard shows no Raft on such a cluster. WAL
-// and TRACE still list every record and message.
+// then of one. That is a detail of the move, so the dashboard shows no Raft on such a cluster,
+// apart from the snapshot and the handover. WAL and TRACE still list every record and message.
 
 // replicatedGroups returns the Raft groups, or none if the cluster has no replication.
 func replicatedGroups(c *engine.Cluster) []engine.GroupView {

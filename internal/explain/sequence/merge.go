@@ -55,6 +55,7 @@ func Merge(in *Input) *Merged {
 	if !hasElection && !slices.ContainsFunc(m.Events, isNew) { // the key press would otherwise seem to have done nothing
 		m.addOtherMessages(in.Tail, in.ActionStart)
 	}
+	m.addSnapshots(in.Tail, in.ActionStart)
 	m.addFaults(in.Tail, start)
 	m.countOmitted(in)
 	m.addInFlight(in)
@@ -183,6 +184,17 @@ func (m *Merged) addOtherMessages(t *Tail, from uint64) {
 	const numLatest = 60
 	for _, e := range t.Messages[max(len(t.Messages)-numLatest, 0):] {
 		if e.EndsAtOrAfter(from) {
+			m.Events = append(m.Events, e)
+		}
+	}
+}
+
+// addSnapshots adds the snapshots that have ended from a trace event on, unless they are among the events.
+// Without its snapshot, the move of a leader's replica would look like a mere election.
+func (m *Merged) addSnapshots(t *Tail, from uint64) {
+	for _, e := range t.Messages {
+		isKnown := func(o Event) bool { return o.IsMessage() && o.Seq == e.Seq }
+		if e.Type == view.MsgInstallSnapshot && e.EndsAtOrAfter(from) && !slices.ContainsFunc(m.Events, isKnown) {
 			m.Events = append(m.Events, e)
 		}
 	}

@@ -31,8 +31,8 @@ type Tail struct {
 // txnEvent is the sequence number of a trace event, and its transaction or 0.
 type txnEvent struct{ seq, txn uint64 }
 
-// ReadTail reads the latest part of a trace. Without replicas, it ignores the Raft groups, each of which then
-// has one member.
+// ReadTail reads the latest part of a trace. Without replicas, Raft only serves to move a range. Of its messages,
+// only the snapshot and the handover to the new node are then listed, and the handover is not an election.
 func ReadTail(trace []engine.TraceView, isReplicated bool) *Tail {
 	t := &Tail{Sends: map[uint64]*engine.TraceView{}, Unsynced: map[string][]*engine.TraceView{}}
 	hasEnded := map[uint64]bool{}
@@ -49,22 +49,30 @@ func ReadTail(trace []engine.TraceView, isReplicated bool) *Tail {
 		case v.Message != 0:
 			t.ends = append(t.ends, txnEvent{v.Seq, v.Txn})
 			send := t.Sends[v.Message]
-			if isOfCluster := send != nil && send.Txn == 0; isOfCluster && (isReplicated || send.Raft == "") {
+			if isOfCluster := send != nil && send.Txn == 0; isOfCluster && (isReplicated || !isDetailOfMove(send)) {
 				t.addMessage(send, v, hasEnded[v.Message])
 				hasEnded[v.Message] = true
 			}
 		default:
 			if e := Fault(v); e != nil {
 				t.Faults = append(t.Faults, *e)
-			} else if e := ElectionEvent(v); e != nil && isReplicated {
+			} else if e := ElectionEvent(v); e != nil {
 				t.Elections = append(t.Elections, *e)
 			}
 		}
 	}
 	if isReplicated {
 		t.catchUps = findCatchUps(trace, t.Sends)
+	} else {
+		t.Elections = nil
 	}
 	return t
+}
+
+// isDetailOfMove reports whether a message is one of Raft's that neither copies a range nor hands it over.
+func isDetailOfMove(send *engine.TraceView) bool {
+	kind := send.MessageType()
+	return send.Raft != "" && kind != view.MsgInstallSnapshot && !slices.Contains(electionMessages, kind)
 }
 
 func (t *Tail) trackUnsynced(v *engine.TraceView) {

@@ -170,6 +170,8 @@ func (c *classifier) messageTopic(i int) topic {
 		return topicFurtherInquiry
 	case view.MsgRelease:
 		return topicContext
+	case view.MsgInstallSnapshot:
+		return topicCatchUp
 	case view.MsgEnd, view.MsgGetTimestamp, view.MsgTimestamp:
 		return topicRemark
 	}
