@@ -8,6 +8,8 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/draw/timeline"
 	"conclave/internal/draw/timeline/txns"
+	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/text/phrase"
 	"conclave/tui/scene"
 )
 
@@ -15,7 +17,8 @@ import (
 // user can select it as a view. It also replaces the sequence diagram when it explains a step
 // better.
 
-// Limits that keep a scene quick to build on a busy cluster.
+// Limits that keep a scene quick to build on a busy cluster. They count only the trace events that can
+// add to a timeline, so that the deadlock probes and retries of a long wait do not displace its start.
 const (
 	timelineEvents = 4000 // the trace events that a timeline reads
 	// With more than timelineHistory transactions, a timeline omits versions and dependency cycles.
@@ -24,7 +27,7 @@ const (
 	// The timeline of a step is built for every scene. It reads somewhat further back than the rest
 	// of the scene, to find the start of its transactions.
 	stepTimelineEvents = 2 * traceTailLen
-	wholeTrace         = 0 // Cluster.Trace returns every event for this limit
+	wholeTrace         = 0 // the limit that selects every event
 )
 
 // timelineView returns the timeline, or nil if another picture is shown. Besides being a view, the
@@ -43,12 +46,14 @@ func (b *sceneBuilder) timelineView(s *scene.Scene) *timeline.Timeline {
 	case shown != viewNodes, hasUserChosenPicture, hasOtherPicture:
 		return nil
 	case b.play != nil:
-		return b.readRun(timelineEvents, nil).Schedule(b.play)
+		run, _ := b.readRun(timelineEvents, nil)
+		return run.Schedule(b.play)
 	case b.focus.Txn() == 0, isProtocolRunning, b.isAboutProtocol():
 		return nil
 	}
 	around := func(txn uint64) *timeline.Timeline {
-		return b.readRun(stepTimelineEvents, nil).Around(txn)
+		run, _ := b.readRun(stepTimelineEvents, nil)
+		return run.Around(txn)
 	}
 	t := cached.stepTimelines.get(b.focus.Txn(), around)
 	if hasOverlap := t != nil && len(t.Actors) > 1; hasOverlap {
@@ -103,14 +108,52 @@ func (b *sceneBuilder) requestedTimeline(txn uint64) *timeline.Timeline {
 		// TIMELINE may have named an early transaction.
 		events = wholeTrace
 	}
-	run := b.readRun(events, history)
-	if t := run.Around(txn); t != nil {
-		return t
+	run, isTraceWhole := b.readRun(events, history)
+	if events != wholeTrace && b.openTxnsNotIn(run) != nil {
+		run, _ = b.readRun(wholeTrace, history)
 	}
-	return cmp.Or(run.Latest(), new(timeline.Timeline))
+	t := run.Around(txn)
+	if t == nil {
+		t = cmp.Or(run.Latest(), new(timeline.Timeline))
+	}
+	if !isTraceWhole {
+		b.noteLostStarts(t, b.openTxnsNotIn(run))
+	}
+	return t
 }
 
-// readRun returns the transactions that begin in the last events of the trace. history may be nil.
-func (b *sceneBuilder) readRun(events int, history *engine.History) *txns.Run {
-	return txns.Read(b.c.Trace(events), history, b.driver.sess.Owner, b.driver.namer())
+// openTxnsNotIn returns the unfinished transactions whose start a run lacks.
+func (b *sceneBuilder) openTxnsNotIn(run *txns.Run) (missing []uint64) {
+	for _, t := range b.txns {
+		// An autocommit statement starts only once the oracle has given it a timestamp.
+		hasStarted := t.StartTS != 0 || t.Mode == view.ModeLocking
+		if hasStarted && !run.Has(t.Txn) {
+			missing = append(missing, t.Txn)
+		}
+	}
+	return missing
+}
+
+// noteLostStarts says what a timeline lacks because the trace has dropped events. missing lists
+// unfinished transactions.
+func (b *sceneBuilder) noteLostStarts(t *timeline.Timeline, missing []uint64) {
+	const maxNamed = 3
+	names := b.names(firstN(missing, maxNamed))
+	if more := len(missing) - len(names); more > 0 {
+		names = append(names, phrase.Count(more, "other transaction"))
+	}
+	if len(names) == 0 && len(t.Rows) == 0 {
+		names = []string{"any transaction"}
+	}
+	if len(names) > 0 {
+		t.Notes = append(t.Notes,
+			"The trace does not have the start of "+phrase.And(names)+". SET trace changes its length.")
+	}
+}
+
+// readRun returns the transactions that begin in the last n events that a timeline uses, and whether the
+// trace still has every event. history may be nil.
+func (b *sceneBuilder) readRun(n int, history *engine.History) (run *txns.Run, isTraceWhole bool) {
+	events, isTraceWhole := enginehook.Engine.TraceOfKinds(b.c, n, txns.Kinds, txns.RepeatedKinds)
+	return txns.Read(events, history, b.driver.sess.Owner, b.driver.namer()), isTraceWhole
 }

@@ -106,6 +106,32 @@ func TraceOf(sched *scheduler.Scheduler, txn uint64, omitsEarlierWork bool) []vi
 	return traceViews(recorder, selected)
 }
 
+// TraceOfKinds returns the latest events of the kinds in two lists. It stops once it has n of the kinds
+// in counted, unless n is 0. isWhole reports whether the trace still has every event.
+func TraceOfKinds(
+	sched *scheduler.Scheduler, n int, counted, others []effect.What,
+) (events []view.Trace, isWhole bool) {
+	recorder := sched.World.Recorder
+	if recorder == nil {
+		return nil, false
+	}
+	var selected []uint64
+	numCounted := 0
+	for seq, h := range recorder.Headers {
+		if n > 0 && numCounted == n {
+			break
+		}
+		if slices.Contains(counted, h.What) {
+			selected = append(selected, seq)
+			numCounted++
+		} else if slices.Contains(others, h.What) {
+			selected = append(selected, seq)
+		}
+	}
+	slices.Reverse(selected)
+	return traceViews(recorder, selected), uint64(recorder.Len()) == recorder.Total()
+}
+
 // FindClientEvent returns the newest statement or reply among the last n events that matches, or
 // nil. It decodes no other kind of event.
 func FindClientEvent(

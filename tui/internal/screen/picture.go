@@ -206,7 +206,8 @@ func (p *painter) timeline() picture {
 	for _, l := range slices.Concat(page.Body, page.Footer) {
 		pic.lines = append(pic.lines, newLine(tonedSpans(l)...))
 	}
-	if len(page.Body) == 0 {
+	// The note of an empty timeline says why it is empty.
+	if len(page.Body) == 0 && len(p.s.Timeline.Notes) == 0 {
 		pic.lines = []displayLine{dimLine("No transaction has begun yet.")}
 	}
 	switch {

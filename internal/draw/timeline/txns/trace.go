@@ -83,6 +83,16 @@ func (r *Run) add(t *txn, kind timeline.Kind, text, result string) *step {
 	return s
 }
 
+// Kinds and RepeatedKinds list the kinds of trace event that Read uses. A transaction that waits can repeat
+// an event of RepeatedKinds without end.
+var (
+	Kinds = []engine.TraceKind{
+		engine.TraceSubmit, engine.TraceReply, engine.TraceTimestamp, engine.TraceCommitWait,
+		engine.TraceCrash, engine.TraceRecover, engine.TraceDeadlock, engine.TraceDied, engine.TraceWounded,
+	}
+	RepeatedKinds = []engine.TraceKind{engine.TraceWait}
+)
+
 // observe processes one event of the trace.
 func (r *Run) observe(e *engine.TraceView) {
 	t := r.byID[e.Txn]

@@ -72,6 +72,9 @@ func (r *Run) indexHistory(trace []engine.TraceView) {
 	}
 }
 
+// Has reports whether the trace has the start of a transaction.
+func (r *Run) Has(id uint64) bool { return r.byID[id] != nil }
+
 // groups returns the groups of overlapping transactions, in order.
 func (r *Run) groups() (groups [][]*txn) {
 	end, reaches := uint64(0), r.reaches()
