@@ -3,22 +3,24 @@ package drive
 import (
 	"slices"
 
+	"conclave/repl/session"
 	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
 )
 
 // markChanges sets the Changed flags of s by comparing it with the scene before the last action.
 // If before is nil, as for a new cluster, nothing is marked.
-func markChanges(s, before *scene.Scene) {
+func (b *sceneBuilder) markChanges(s, before *scene.Scene) {
 	if before == nil {
 		return
 	}
 	markReplicas(s, before)
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
-		old := find(before.Nodes, func(o scene.Node) bool { return o.Name == n.Name })
-		if old.Name != "" {
-			markNode(n, &old)
+		old := slices.IndexFunc(before.Nodes, func(o scene.Node) bool { return o.Name == n.Name })
+		if old >= 0 {
+			diff := cardDiff{b: b, now: cardStateOf(s, i), old: cardStateOf(before, old)}
+			diff.markCard()
 			markPhases(s, before, n.Name)
 		} else {
 			// The node has just been added.
@@ -30,8 +32,11 @@ func markChanges(s, before *scene.Scene) {
 		old := find(before.Sessions, func(o scene.Session) bool { return o.Name == now.Name })
 		hasNewResult := old.Statement != now.Statement || old.Answer != now.Answer ||
 			old.Txn != now.Txn
-		isNewSession := old.Name == ""
-		now.Changed = isNewSession || hasNewResult
+		isSame := func(c session.ClientView) bool { return c.Name == now.Name }
+		isNewRow := old.Name == ""
+		// A scene lists only the latest sessions, so an earlier one appears when another closes.
+		wasOmitted := isNewRow && !now.Saga && slices.ContainsFunc(sourceOf(before).clients, isSame)
+		now.Changed = (isNewRow || hasNewResult) && !wasOmitted
 	}
 }
 
@@ -49,7 +54,8 @@ func markPhases(s, before *scene.Scene, node string) {
 	}
 }
 
-func markNode(n, before *scene.Node) {
+func (d *cardDiff) markCard() {
+	n, before := d.now.Node, d.old.Node
 	// A scene has the values of a node's own clock only if Shown is set.
 	clock, old := &n.Clock, &before.Clock
 	wasAdjusted := old.Shown && (clock.Offset != old.Offset || clock.Rate != old.Rate)
@@ -59,48 +65,21 @@ func markNode(n, before *scene.Node) {
 	clock.Changed = wasAdjusted || hasJumpedFurther
 	n.Changed = n.State != before.State || clock.Changed
 	for i := range n.Roles {
-		now := &n.Roles[i]
-		now.Changed = !slices.ContainsFunc(before.Roles, func(old scene.Role) bool {
-			// Compare all other fields.
-			old.Changed = now.Changed
-			return old == *now
-		})
-		n.Changed = n.Changed || now.Changed
+		n.Roles[i].Changed = d.hasRoleChanged(n.Roles[i])
+		n.Changed = n.Changed || n.Roles[i].Changed
 	}
 	for i := range n.Keys {
-		now := &n.Keys[i]
-		k := slices.IndexFunc(before.Keys, func(o scene.Key) bool { return o.Name == now.Name })
-		if k < 0 {
-			// The key is newly listed. If it has no data, that is only because it has come into
-			// focus.
-			now.Changed = len(now.Versions) > 0 || now.Intent != nil
-		} else {
-			now.Changed = !sameKey(now, &before.Keys[k])
-		}
-		n.Changed = n.Changed || now.Changed
+		n.Keys[i].Changed = d.hasKeyChanged(i)
+		n.Changed = n.Changed || n.Keys[i].Changed
 	}
 	for i := range n.Locks {
-		now := &n.Locks[i]
-		now.Changed = !slices.ContainsFunc(before.Locks, func(old scene.Lock) bool {
-			return old.Key == now.Key && old.Holder == now.Holder && old.Mode == now.Mode &&
-				slices.Equal(old.Waiters, now.Waiters)
-		})
-		n.Changed = n.Changed || now.Changed
+		n.Locks[i].Changed = d.hasLockChanged(i)
+		n.Changed = n.Changed || n.Locks[i].Changed
 	}
 	for i := range n.Log {
-		now := &n.Log[i]
-		now.Changed = !slices.ContainsFunc(before.Log, func(old scene.Record) bool {
-			return old.LSN == now.LSN && old.Type == now.Type && old.Synced == now.Synced &&
-				old.Lost == now.Lost
-		})
-		n.Changed = n.Changed || now.Changed
+		n.Log[i].Changed = d.hasRecordChanged(&n.Log[i])
+		n.Changed = n.Changed || n.Log[i].Changed
 	}
-}
-
-func sameKey(a, b *scene.Key) bool {
-	bothHaveIntents := a.Intent != nil && b.Intent != nil
-	sameIntent := a.Intent == b.Intent || (bothHaveIntents && *a.Intent == *b.Intent)
-	return sameIntent && slices.Equal(a.Versions, b.Versions)
 }
 
 // markReplicas marks the replicas whose role or term differs from that in the scene before.

@@ -35,6 +35,7 @@ func (run *randomRun) inspect() *inspection {
 	c := run.d.Sessions().Cluster()
 	run.readTrace()
 	run.last = run.d.Scene(run.room)
+	run.recordNodes()
 	run.isSet.add(reflect.ValueOf(run.last))
 	return &inspection{
 		randomRun: run,
@@ -202,23 +203,22 @@ func (in *inspection) keysInFocus() []string {
 	})
 }
 
-// checkMarks checks that an item is marked if and only if the scene before the action did not have
-// it.
+// checkMarks checks that a session or a replica is marked if and only if the scene before the action
+// did not have it, and a card if anything on it is.
 func (in *inspection) checkMarks() {
 	items, before := markableItems(in.s), in.d.action.before
 	var old map[markable]bool
 	if before != nil {
 		old = markableItems(before)
 	}
-	hasChanged := map[string]bool{}
 	for item, isMarked := range items {
 		_, isOld := old[item]
 		_, hasOldParent := old[markable{parent: item.parent}]
-		hasChanged[item.parent] = hasChanged[item.parent] || (before != nil && !isOld)
 		if item.content != nil && isMarked != (hasOldParent && !isOld) {
 			in.equal(fmt.Sprint("the mark of ", item), isMarked, !isMarked)
 		}
 	}
+	hasChanged := in.checkCardMarks()
 	for _, n := range in.s.Nodes {
 		was := n
 		if _, isOld := old[markable{parent: n.Name}]; isOld {
@@ -233,8 +233,8 @@ func (in *inspection) checkMarks() {
 	}
 }
 
-// markable is an item of a card, of a Raft group or of the sessions. Without content, it stands for
-// that parent.
+// markable is an item of a Raft group or of the sessions. Without content, it stands for that
+// parent, or for a card.
 type markable struct {
 	parent  string
 	content any
@@ -253,20 +253,6 @@ func markableItems(s *scene.Scene) map[markable]bool {
 	}
 	for _, n := range s.Nodes {
 		items[markable{parent: n.Name}] = false
-		for i, r := range withoutMarks(n.Roles) {
-			items[markable{n.Name, r}] = n.Roles[i].Changed
-		}
-		for _, k := range n.Keys {
-			if k.Versions != nil || k.Intent != nil {
-				items[markable{n.Name, fmt.Sprint(k.Name, k.Versions, k.Intent)}] = k.Changed
-			}
-		}
-		for _, l := range n.Locks {
-			items[markable{n.Name, fmt.Sprint(l.Key, l.Holder, l.Mode, l.Waiters)}] = l.Changed
-		}
-		for _, r := range n.Log {
-			items[markable{n.Name, [...]any{r.LSN, r.Type, r.Synced, r.Lost}}] = r.Changed
-		}
 	}
 	return items
 }

@@ -16,7 +16,6 @@ import (
 	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/internal/player"
 	"conclave/tui/scene"
 )
 
@@ -129,6 +128,7 @@ type randomRun struct {
 	retries map[string]int  // by transaction, and by "session NAME" for its latest transaction
 	phases  map[string]bool // see hasNewPhase
 	isSet   fieldSet
+	nodesAt map[*scene.Scene]map[string]wholeNode // see recordNodes
 }
 
 // TestScenesAgreeWithTheEngine compares every field of the scenes of random runs with the
@@ -290,15 +290,8 @@ func (run *randomRun) countRetries(results []session.Result) {
 // play runs a line and then the clock step by step.
 func (run *randomRun) play(line string, isDisturbed bool) {
 	p := run.d.Player()
-	start := func(line string) {
-		stmts, errs := lang.ParseLine(line, 1)
-		if errs != nil {
-			run.t.Fatal(errs[0])
-		}
-		p.Enter(player.Line{Text: line, Stmts: stmts, Intervenes: p.InFlight()})
-	}
 	watch := newStatusWatch()
-	start(line)
+	typeAtPrompt(run.t, run.d, line)
 	for step := 1; p.InFlight(); step++ {
 		watch.check(run)
 		if run.hasNewPhase() || run.d.isAtScheduleStop() || run.r.IntN(step+4) == 0 {
@@ -307,7 +300,7 @@ func (run *randomRun) play(line string, isDisturbed bool) {
 		if isDisturbed && run.r.IntN(8) == 0 {
 			fault := "x: " + randomLine(run.r, randomFaults)
 			run.script = append(run.script, fmt.Sprint("  at step ", step, ", ", fault))
-			start(fault)
+			typeAtPrompt(run.t, run.d, fault)
 			isDisturbed = step < 8
 		}
 		p.Step()

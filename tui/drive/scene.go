@@ -27,6 +27,9 @@ func (d *Driver) Scene(limits Room) *scene.Scene { return d.newSceneBuilder(limi
 
 func (b *sceneBuilder) build() *scene.Scene {
 	d := b.driver
+	if b.limits.Rows != d.cache.limits.Rows {
+		clear(d.cache.downSummaries)
+	}
 	b.readState()
 	s := &scene.Scene{
 		Seed: d.sess.Seed(),
@@ -67,7 +70,8 @@ func (b *sceneBuilder) build() *scene.Scene {
 	b.addStop(s)
 	b.addScriptFacts(detail.FactsOf(&s.Step))
 	b.addTxnNames(s)
-	markChanges(s, d.action.before)
+	b.addSource(s)
+	b.markChanges(s, d.action.before)
 	b.addFirstFrame(s)
 	b.addLayout(s)
 	d.cache.lastScene = s

@@ -103,6 +103,10 @@ type Facts struct {
 	// playing. This package cannot name that type, because package scene imports it.
 	FirstFrame any
 
+	// Source returns the state from which package drive has built the scene, to mark the changes in the
+	// next one. That state is not part of the scene: its text is not escaped.
+	Source func() any
+
 	// Layout starts as a copy of the previous scene's, and screen.KeepLayout updates it. The
 	// driver's state shares it, so going back restores it.
 	Layout *Layout
