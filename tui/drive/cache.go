@@ -1,7 +1,9 @@
 package drive
 
 import (
+	"maps"
 	"math"
+	"slices"
 
 	"conclave/engine"
 	"conclave/internal/draw/timeline"
@@ -85,6 +87,10 @@ func (sc *sceneCache) readTrace(c *engine.Cluster) {
 		return
 	}
 	sc.derived = derivedData{}
+	// The other replicas may have committed an entry that a down node has in its log.
+	maps.DeleteFunc(sc.downSummaries, func(_ string, s nodeSummary) bool {
+		return slices.ContainsFunc(s.Log, func(r engine.RecordView) bool { return r.Uncommitted })
+	})
 	added := c.Trace(int(min(unread, traceTailLen)))
 	sc.trace = append(lastN(sc.trace, traceTailLen-len(added)), added...)
 	sc.events = append(lastN(sc.events, traceTailLen-len(added)), eventsOf(added)...)

@@ -335,8 +335,8 @@ func (k *cardInspection) checkPhaseAgainstLog(id protocol.ID) {
 	case phase.Role == "", phase.State == "NO RECORD", phase.State == "READ ONLY":
 		k.equal("the records of a node that is said to have none", durable, []string{})
 	case phase.State == "ENTRY":
-		isCommit := strings.HasPrefix(lastOf(durable), "COMMIT")
-		k.equal("ENTRY stands for a commit record", isCommit, true)
+		isOutcome := isOneOf(lastOf(durable), "COMMIT", "COMMITTED", "ABORTED")
+		k.equal("ENTRY stands for the record of an outcome", isOutcome, true)
 	case k.isDown:
 		k.equal("the last record on the disk", phase.State, cmp.Or(lastOf(durable), "no record"))
 	case phase.Role == "participant" && phase.State == "PREPARED":
@@ -357,7 +357,8 @@ func (k *cardInspection) wantOnDisk(v involvement) string {
 		isOnDisk := lsn != 0 && !isGone && lsn <= max(intact.LSN, k.card.Checkpoint)
 		if isOnDisk && r.RecordType() != view.RecordEnd {
 			isCommit := strings.HasPrefix(r.RecordType(), "COMMIT")
-			state = cmp.Or(onlyIf(isCommit && r.IsEntry() && !r.IsDurable, "ENTRY"), r.RecordType())
+			isOpenAbort := r.RecordType() == "ABORTED" && v.account.State != txntrace.Aborted
+			state = cmp.Or(onlyIf((isCommit || isOpenAbort) && r.IsEntry() && !r.IsDurable, "ENTRY"), r.RecordType())
 		}
 	}
 	return state
@@ -394,6 +395,10 @@ func (k *cardInspection) wantParticipantState(v involvement) string {
 	isAboutToLog := v.isAsked && !hasRecord && !v.isAnswered
 	isPreparing := isAboutToLog || (hasRole && k.undurable(v.ID, view.RecordPrepared).LSN != 0)
 	waiting := onlyIf(v.asParticipant.Phase == view.PhaseWaiting, "WAITING")
+	isAbortOpen := k.c.Replicas() > 1 && v.account.State != txntrace.Aborted &&
+		!slices.ContainsFunc(v.RecordsOn(k.node.Node), func(r *txntrace.Record) bool {
+			return r.RecordType() == "ABORTED" && r.IsDurable
+		})
 	inMemory := map[hooktype.Progress]string{
 		hooktype.HeuristicCommit: "HEURISTIC COMMIT",
 		hooktype.HeuristicAbort:  "HEURISTIC ABORT",
@@ -407,7 +412,7 @@ func (k *cardInspection) wantParticipantState(v involvement) string {
 			onlyIf(isAboutToLog || k.isDeciding(v.ID), "COMMITTING"),
 			"COMMITTED",
 		),
-		hooktype.Aborted:    cmp.Or(waiting, "ABORTED"),
+		hooktype.Aborted:    cmp.Or(waiting, onlyIf(isAbortOpen, "ABORTING"), "ABORTED"),
 		hooktype.NoProgress: cmp.Or(waiting, onlyIf(hasRole, "ACTIVE")),
 	}[v.progress]
 	if entry := v.UnappliedEntry(k.node.Node); entry != nil {

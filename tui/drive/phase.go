@@ -26,11 +26,12 @@ import (
 // subject is the transaction whose phase the cards show.
 type subject struct {
 	*txnModel
-	state      txntrace.State          // as WHY gives it, even if the trace has lost its beginning
-	progress   hooktype.ProgressByNode // from the nodes' memory
-	writes     []*txntrace.Event       // its latest write of each key, for at most maxWrites keys
-	keys       []string                // those that its latest statements name, at most maxWrites
-	isPrepared bool                    // on a live participant
+	state        txntrace.State          // as WHY gives it, even if the trace has lost its beginning
+	progress     hooktype.ProgressByNode // from the nodes' memory
+	writes       []*txntrace.Event       // its latest write of each key, for at most maxWrites keys
+	keys         []string                // those that its latest statements name, at most maxWrites
+	isPrepared   bool                    // on a live participant
+	isReplicated bool
 }
 
 // subjectTxn returns the first transaction in focus that is in a commit protocol, so that a reader
@@ -61,9 +62,10 @@ func (b *sceneBuilder) subjectTxn() uint64 {
 
 func (b *sceneBuilder) subjectOf(txn uint64) *subject {
 	s := &subject{
-		txnModel:   b.model(txn),
-		state:      b.account(txn).State,
-		isPrepared: b.isPrepared(txn),
+		txnModel:     b.model(txn),
+		state:        b.account(txn).State,
+		isPrepared:   b.isPrepared(txn),
+		isReplicated: b.c.Replicas() > 1,
 	}
 	if txn != 0 {
 		s.progress = enginehook.Engine.Progress(b.c, txn)
@@ -251,7 +253,10 @@ func (s *subject) stateOnDisk(summary *nodeSummary) string {
 		isInLog := lsn != 0 && (!r.IsLost || slices.ContainsFunc(summary.Log, isSameRecord))
 		if isInLog && r.RecordType() != view.RecordEnd && lsn <= summary.syncedLSN() {
 			lacksRaftQuorum := r.IsEntry() && !r.IsDurable
-			// A commit record without a quorum is only an ENTRY.
+			// A commit record without a quorum is only an ENTRY, and so is an abort that is not final.
+			if r.RecordType() == view.RecordAborted && s.mayLoseAbortOn(summary.Node) {
+				return uncommittedEntry
+			}
 			return shownType(r.RecordType(), lacksRaftQuorum)
 		}
 	}
@@ -351,12 +356,21 @@ func (s *subject) participantState(summary *nodeSummary, role *engine.TxnRoleVie
 		return detail.StateCommitting
 	case p == hooktype.Committed:
 		return detail.StateCommitted
+	case p == hooktype.Aborted && s.mayLoseAbortOn(summary.Node):
+		return detail.StateAborting
 	case p == hooktype.Aborted:
 		return detail.StateAborted
 	case role != nil:
 		return detail.StateActive
 	}
 	return s.stateFromTrace(summary.Node)
+}
+
+// mayLoseAbortOn reports whether the subject can commit although a node has aborted it in memory. A leader
+// that is cut off may refuse a PREPARE that its successor accepts, and its entry is then overwritten.
+func (s *subject) mayLoseAbortOn(node string) bool {
+	isDurableAbort := func(r *txntrace.Record) bool { return r.RecordType() == view.RecordAborted && r.IsDurable }
+	return s.isReplicated && s.state != txntrace.Aborted && !slices.ContainsFunc(s.RecordsOn(node), isDurableAbort)
 }
 
 // stateFromTrace returns the state of a participant or a replica that has nothing of the subject in
