@@ -54,6 +54,7 @@ func (c *commandLine) mode() mode {
 		bindings: slices.Concat(
 			[]binding{{keys: "enter ctrl+j", cmd: c.enter, hint: "run"}},
 			m.editor.bindings(),
+			[]binding{m.resultList.emptyLineBinding(m.ui.Command.Text == "")},
 			[]binding{{keys: "esc", do: m.closeCommand, hint: "close"}},
 		),
 	}

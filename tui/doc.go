@@ -48,6 +48,7 @@
 //	selected      chosen by the user; at the start, the first card has the focus but is not selected
 //	overlay       a window above the screen, such as the help; one of kind screen.Words holds plain
 //	              text
+//	result list   the overlay with all statements and their results, which @ opens
 //	footer        the row that lists keys; a hint is one key there, with a few words
 //	notice        a one-line message, which the next key removes; a job returns it as an error, even
 //	              on success

@@ -168,7 +168,7 @@ func TestTypedSayIsCaption(t *testing.T) {
 	s := newHarness(t, "", 80, 24).press(":PUT bob 10", "enter", ":SAY n1 has bob.", "enter")
 	s.shows("┃ n1 has bob.", "│▸bob=10 committed @2", "↺ one-phase COMMIT bob")
 	s.press(":PUT joe 2", "enter").shows("┃ n1 has bob.", "│▸joe=2 committed @4")
-	s.press("B").shows("┃ n1 has bob.").hides("joe")
+	s.press("B").shows("┃ n1 has bob.", "undone: PUT joe 2").hides("joe=")
 	s.press(":SAY Who has joe?", "enter").shows("┃ Who has joe?").hides("n1 has bob.")
 	s.press("B").shows("┃ n1 has bob.")
 	s.press(":SAY", "enter").hides("n1 has bob.")

@@ -332,31 +332,3 @@ func (e *lineEditor) clearCompletions() {
 	e.line.Chosen = noChoice
 	e.line.Note = ""
 }
-
-// eventFilter edits the filter of the list of events. Each edit applies at once.
-type eventFilter struct {
-	field textField // edits ui.Filter
-	ui    *screen.UI
-}
-
-func (f *eventFilter) open() {
-	f.field.Open = true
-	f.field.Cursor = len(f.field.Text)
-	// An overlay is filtered in place.
-	if len(f.ui.Overlays) == 0 {
-		f.ui.Focus = screen.Focus{Panel: screen.Events}
-	}
-}
-
-func (f *eventFilter) clear() { f.ui.Filter = screen.Input{} }
-
-func (f *eventFilter) mode() mode {
-	paste := func(text string) tea.Cmd {
-		f.field.insert(singleLine(text))
-		return nil
-	}
-	return mode{name: "filter", otherKey: f.field.edit, paste: paste, bindings: []binding{
-		{keys: "enter tab ctrl+j", do: func() { f.field.Open = false }, hint: "apply"},
-		{keys: "esc", do: f.clear, hint: "clear"},
-	}}
-}

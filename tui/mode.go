@@ -126,25 +126,35 @@ func (m *model) modes() modeStack {
 	case m.isTooSmall():
 		quit := binding{keys: "q", cmd: m.quitDialog.open}
 		return append(top, mode{name: "screen too small", bindings: []binding{quit}})
+	case m.filter.isOpen():
+		return append(top, m.filter.mode())
+	case m.resultList.isOpen():
+		return append(top, m.resultList.modes()...)
 	case m.prompt.isOpen:
 		return append(top, m.prompt.modes()...)
 	case m.ui.Command.Open:
 		return append(top, m.command.mode())
-	case m.ui.Filter.Open:
-		return append(top, m.filter.mode())
 	}
 	return append(top, m.singleKeys.modes()...)
 }
 
 // globalMode has the keys that also work while the user types.
 func (m *model) globalMode() mode {
-	// The prompt has its own ctrl-c.
-	isAwayFromPrompt := func() bool { return !m.prompt.isOpen || m.isTooSmall() }
+	isInList := m.resultList.isOpen()
+	// The prompt and the list of results have their own ctrl-c.
+	isAwayFromPrompt := func() bool { return (!m.prompt.isOpen && !isInList) || m.isTooSmall() }
 	// A server follows the wall clock.
-	canHoldClock := func() bool { return m.server == nil && !m.isTooSmall() }
-	toggleClock := func() tea.Cmd { return m.holdClock(!m.isClockHeld) }
+	canHoldClock := func() bool { return m.server == nil && !m.isTooSmall() && !isInList }
+	toggleClock := func() tea.Cmd {
+		if m.overlays.isOpen() {
+			// The overlay may cover the header, which says so.
+			m.notice = ifElse(m.isClockHeld, "the clock runs", "the clock is held")
+		}
+		return m.holdClock(!m.isClockHeld)
+	}
 	return mode{name: "global", bindings: []binding{
 		{keys: "ctrl+z", cmd: m.world.suspend},
+		{keys: "ctrl+l", when: func() bool { return m.prompt.isOpen && !isInList }, cmd: m.prompt.clear},
 		{keys: "ctrl+l", cmd: m.world.redraw},
 		{keys: "ctrl+c", when: isAwayFromPrompt, cmd: m.quitDialog.open},
 		{keys: "ctrl+o", when: canHoldClock, cmd: toggleClock},
@@ -187,7 +197,7 @@ func (s modeStack) hasKey(msg tea.KeyMsg) bool {
 }
 
 // hints returns the keys for the footer, in the order of the tables. The screen draws as many as
-// fit, and always the last one.
+// fit, and always the last one. Only the first hint of a key counts, as does its first binding.
 func (m *model) hints() (hints []screen.Hint) {
 	for _, mode := range m.modes() {
 		if mode.isOff {
@@ -198,8 +208,12 @@ func (m *model) hints() (hints []screen.Hint) {
 		}
 		for _, b := range mode.bindings {
 			isHidden := b.isHiddenInWelcome && m.isWelcomePage
-			if b.hint != "" && b.isEnabled() && !isHidden {
-				hints = append(hints, b.describe(b.hint))
+			if b.hint == "" || !b.isEnabled() || isHidden {
+				continue
+			}
+			hint := b.describe(b.hint)
+			if !slices.ContainsFunc(hints, func(h screen.Hint) bool { return h.Key == hint.Key }) {
+				hints = append(hints, hint)
 			}
 		}
 		if mode.hidesLowerHints {

@@ -37,26 +37,30 @@ type model struct {
 	faultTimeLimit faultTimeLimit
 	animation      *animation // nil unless a job's result waits for the messages to arrive
 	isClockHeld    bool
+	mayRedo        bool // a step back has undone a typed statement, and the run has not moved since
 	questions      questionState
 
 	// These own the state of the input modes (mode.go).
 	prompt      promptLine
 	command     commandLine
 	editor      lineEditor
-	filter      eventFilter
+	filter      listFilter
+	resultList  resultList
 	singleKeys  singleKeys
 	answerInput answerInput
 	quitDialog  quitDialog
 	sessionName sessionNameDetector
 
-	ui            screen.UI     // what the user has selected, opened, scrolled and typed
-	uiState       *screen.State // points to the unexported part of ui
-	overlays      *overlayStack // points to ui.Overlays
-	w, h          int           // the size of the screen
-	styles        *style.Styles
-	chosenTheme   string        // the theme that the user has switched to, or ""
-	profile       style.Profile // the terminal's colour depth
-	notice        string        // overrides the scene's notice
+	ui          screen.UI     // what the user has selected, opened, scrolled and typed
+	uiState     *screen.State // points to the unexported part of ui
+	overlays    *overlayStack // points to ui.Overlays
+	w, h        int           // the size of the screen
+	styles      *style.Styles
+	chosenTheme string        // the theme that the user has switched to, or ""
+	profile     style.Profile // the terminal's colour depth
+	notice      string        // overrides the scene's notice
+	// hasNewResult means that a job has changed the results since the last key.
+	hasNewResult  bool
 	isWelcomePage bool
 	extendedCard  extendedCard // the selected card, with more rows than sceneLimits allows
 	screenshots   screenshots
@@ -67,7 +71,7 @@ type model struct {
 }
 
 // isEditing reports whether keys edit the command line or the filter, and so are not shortcuts.
-func (m *model) isEditing() bool { return m.ui.Command.Open || m.ui.Filter.Open }
+func (m *model) isEditing() bool { return m.ui.Command.Open || m.filter.isOpen() }
 
 // hasScript reports whether space has a script or a lesson to play.
 func (m *model) hasScript() bool {
@@ -104,7 +108,11 @@ func newModel(w *World) *model {
 	}
 	// Closing sets noChoice, whereas the zero screen.Command selects the first completion.
 	m.editor.close()
-	m.filter = eventFilter{field: textField{Input: &m.ui.Filter}, ui: &m.ui}
+	m.filter = listFilter{m: m}
+	m.resultList = resultList{m: m}
+	if w.served != nil {
+		m.resultList.observeServer(w.served)
+	}
 	m.singleKeys = singleKeys{m: m, killDialog: killDialog{m: m}, detector: statementDetector{m: m}}
 	m.answerInput = answerInput{m: m}
 	m.quitDialog = quitDialog{m: m}
@@ -158,6 +166,7 @@ func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		m.w, m.h = withDefaultSize(msg)
 		m.refreshScene()
 	case jobResult:
+		m.hasNewResult = m.hasNewResult || len(msg.results) > 0
 		cmd = m.handleResult(msg)
 	case loadUpdate:
 		cmd = m.handleLoadUpdate(msg)
@@ -166,7 +175,9 @@ func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 			cmd = m.load.resume()
 		}
 	case tick:
-		cmd = m.handleTick(msg)
+		if isHeld := m.resultList.maybeHold(msg); !isHeld {
+			cmd = m.handleTick(msg)
+		}
 	case animationTick:
 		cmd = m.handleAnimationTick(msg)
 	case backgroundMsg:
@@ -185,11 +196,23 @@ func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	}
 	// Any message may have changed the selection or the scene.
 	m.fetchRowsOfSelectedCard()
+	m.uncoverNewTable(previous)
+	m.filter.fetchEvents()
+	m.updateMayRedo()
 	m.prompt.copyToScreen()
+	m.updateFeedback()
 	if m.scene != previous {
 		m.keepLayout()
 	}
-	return m, cmd
+	return m, tea.Batch(cmd, m.resultList.update())
+}
+
+// updateFeedback tells the screen what to repeat below an overlay that covers the results.
+func (m *model) updateFeedback() {
+	// The list of results shows a new result itself.
+	showsResult := m.hasNewResult && !m.resultList.isOpen()
+	notice := cmp.Or(m.notice, onlyIf(showsResult, m.scene.Notice))
+	m.uiState.Feedback = screen.Feedback{Notice: notice, ShowsResult: showsResult}
 }
 
 // keepLayout makes the next scene start from the heights of a new one.
@@ -281,6 +304,7 @@ func (m *model) refreshScene() {
 		f.Item = min(f.Item, len(m.scene.Nodes)-1)
 	}
 	m.fetchRowsOfSelectedCard()
+	m.filter.fetchEvents()
 }
 
 // sceneLimits returns how much a scene needs to hold for a screen of the given height.
@@ -321,6 +345,7 @@ func (m *model) handleKeyMsg(msg tea.KeyMsg) tea.Cmd {
 
 func (m *model) handleKey(msg tea.KeyMsg) tea.Cmd {
 	m.notice = ""
+	m.hasNewResult = false
 	// A later key cancels a tab that waits for a job.
 	m.editor.awaitsCompletion = false
 	if cmd, handled := m.sessionName.handleKey(msg); handled {

@@ -99,7 +99,14 @@ func (m *model) openNode(name string) {
 	if hidden > 0 {
 		o.Title += fmt.Sprintf("   (%d more not shown)", hidden)
 	}
+	screen.SetOmitted(&o, hidden)
+	// The log and the keys share their filter.
+	var filter screen.Input
+	if m.overlays.isTop(screen.NodeLog) || m.overlays.isTop(screen.KeyHistory) {
+		filter = *screen.FilterOf(&m.ui)
+	}
 	*m.overlays = overlayStack{o}
+	*screen.FilterOf(&m.ui) = filter
 }
 
 // openMessage opens the details of the message in flight with the given index.

@@ -20,6 +20,8 @@ func (c presenterRemote) mode() mode {
 		return m.ui.Focus.Panel == screen.Cards && !m.uiState.IsCardSelected()
 	}
 	return mode{name: "remote control", isOff: m.overlays.isOpen(), bindings: []binding{
+		{keys: "right", when: func() bool { return m.mayRedo && hasNoSelection() }, cmd: m.redoStep},
+		c.redoBinding("pgdown"),
 		{keys: "right", when: hasNoSelection, cmd: c.stepForward},
 		{keys: "left", when: hasNoSelection, cmd: c.stepBack},
 		{keys: "pgdown", cmd: c.scrollsOr(forward, c.stepForward)},
@@ -45,6 +47,7 @@ func (c presenterRemote) promptMode() mode {
 		return showsTypedLine && m.load == nil && !c.mustScroll(backward)
 	}
 	return mode{name: "remote control", bindings: []binding{
+		c.redoBinding("pgdown right"),
 		{keys: "pgdown", when: canStepLine, cmd: m.stepLine},
 		{keys: "pgup", when: canStepLineBack, cmd: m.stepLineBack},
 		{keys: "pgdown", when: m.hasScript, do: m.closeCommand,
@@ -52,6 +55,11 @@ func (c presenterRemote) promptMode() mode {
 		{keys: "pgup", when: m.hasScript, do: m.closeCommand,
 			cmd: c.scrollsOr(backward, c.stepBack)},
 	}}
+}
+
+// redoBinding returns the row of the keys that restore an undone statement.
+func (c presenterRemote) redoBinding(keys string) binding {
+	return binding{keys: keys, when: func() bool { return c.m.mayRedo }, cmd: c.m.redoStep, hint: "restore"}
 }
 
 // stepForward runs one step of a schedule or of the script. If something plays, it pauses or
@@ -93,12 +101,12 @@ func (c presenterRemote) stepBack() tea.Cmd {
 		m.load.showKeyRefusal()
 		return nil
 	}
+	undoStep := m.stepUndoer()
 	return m.goBack(func(d *drive.Driver) (moved bool, err error) {
 		if schedule := d.Player().Schedule(); schedule.CanGoBack() {
 			return true, schedule.Back()
 		}
-		// BackBeat undoes one step of the script.
-		return d.BackBeat()
+		return undoStep(d)
 	})
 }
 

@@ -69,14 +69,28 @@ func (p *promptLine) close() {
 	p.m.closeCommand()
 }
 
-// reopen opens the prompt again. The events and an enlarged card stay on the screen, so that the
-// user can watch them while typing.
-func (p *promptLine) reopen() {
+// reopen closes the list or the table in the picture's place, and opens the prompt again. An
+// enlarged card stays, so that the user can watch it while typing.
+func (p *promptLine) reopen() (cmd tea.Cmd) {
 	m := p.m
-	if m.ui.Focus.Panel != screen.Events && !m.uiState.IsCardEnlarged() {
+	if m.showsTable() {
+		cmd = m.closeTableOrChart()
+	}
+	m.filter.clearEvents()
+	if !m.uiState.IsCardEnlarged() || m.isListSelected() {
 		m.clearSelection()
 	}
 	p.open(p.draft)
+	return cmd
+}
+
+// clear handles ctrl-l, which does what the line "clear" does, and redraws the screen.
+func (p *promptLine) clear() tea.Cmd {
+	m := p.m
+	if m.ui.Focus.Panel == screen.Events {
+		m.ui.Focus = defaultFocus
+	}
+	return tea.Batch(m.closeTableOrChart(), m.world.redraw())
 }
 
 // switchToCommandLine replaces the prompt by the command line. The prompt stays in use only if it

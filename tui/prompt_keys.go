@@ -5,11 +5,12 @@ import (
 
 	"conclave/tui/internal/detail"
 	"conclave/tui/internal/screen"
+	"conclave/tui/scene"
 )
 
 // modes returns the modes that apply while the prompt is open, from the top of the stack down.
 func (p *promptLine) modes() modeStack {
-	stack := modeStack{p.overlayMode()}
+	stack := modeStack{p.overlayMode(), p.tableMode()}
 	if p.isEmpty() && p.m.load != nil {
 		stack = append(stack, p.m.load.promptMode())
 	}
@@ -41,6 +42,14 @@ func (p *promptLine) overlayMode() mode {
 			{keys: "esc ?", do: m.overlays.close, hint: "close"},
 		},
 	}
+}
+
+// tableMode lists the key that closes a table or a chart. globalMode handles it.
+func (p *promptLine) tableMode() mode {
+	m := p.m
+	showsChart := m.scene.Load != nil && m.load == nil
+	isOn := (m.showsTable() || showsChart) && !m.jobs.isTakingLong()
+	return mode{name: "table", isOff: !isOn, bindings: []binding{hintRow("ctrl-l", "close")}}
 }
 
 func (p *promptLine) slowJobMode() mode {
@@ -126,7 +135,7 @@ func (p *promptLine) emptyLineMode() mode {
 	rows := []binding{
 		{keys: "space", when: m.canStartClock, cmd: m.startClock},
 		{keys: "space", when: m.hasScript, do: m.closeCommand, cmd: m.nextStepOrPause,
-			hint: "next step"},
+			hint: onlyIf(m.scene.Mode != scene.Ended && m.scene.Mode != scene.Failed, "next step")},
 		// Any other space was meant to pause a line that has just ended, so it is not text.
 		{keys: "space", do: ignore},
 		// This row only supplies a hint.
@@ -141,15 +150,16 @@ func (p *promptLine) emptyLineMode() mode {
 	}
 	history := hintRow("↑↓", "history")
 	help := binding{keys: "?", do: m.toggleHelp, hint: "help"}
+	results := m.resultList.emptyLineBinding(true)
 	quit := binding{
 		keys: "ctrl+d", cmd: m.quitDialog.open, hint: onlyIf(!hasScript, "quit"), help: "quit",
 	}
 	// The footer shows the first hints that fit, and the last. If quit has a hint, it must not
 	// displace ? and esc.
 	if isFooterFull := quit.hint != "" && backHint.hint != ""; isFooterFull {
-		rows = append(rows, help, history, quit, escapeHint)
+		rows = append(rows, help, results, history, quit, escapeHint)
 	} else {
-		rows = append(rows, history, help, escapeHint, quit)
+		rows = append(rows, history, help, results, escapeHint, quit)
 	}
 	return mode{name: "on an empty line", hidesLowerHints: true, bindings: rows}
 }
@@ -212,6 +222,7 @@ func (p *promptLine) editingMode() mode {
 				{keys: "pgup", do: m.scrollPageAction(backward),
 					label: "pgup pgdn", help: "scroll a table"},
 				{keys: "pgdown", do: m.scrollPageAction(forward)},
+				helpRow("ctrl-l", "close a table; redraw"),
 				{keys: "esc", do: p.close, hint: escapeHint.hint, help: "single keys, and back",
 					isHiddenInWelcome: true},
 				{keys: "ctrl+c", do: p.interrupt, hint: "discard", help: "discard, or stop"},

@@ -56,8 +56,25 @@ func (m *model) uncoverPicture() {
 	}
 }
 
+// isListSelected reports whether a list takes the picture's place.
+func (m *model) isListSelected() bool {
+	f := m.ui.Focus.Panel
+	return f == screen.Script || f == screen.Sessions || f == screen.Events
+}
+
+// uncoverNewTable closes a list that would hide a table which the previous scene did not have. Until
+// then, the user can watch the events while statements run.
+func (m *model) uncoverNewTable(previous *scene.Scene) {
+	step := &m.scene.Step
+	isNew := m.hasNewResult && step.Tables != nil && !slices.Equal(step.Tables, previous.Step.Tables)
+	if isNew && step.Marks == nil && m.ui.Focus.Panel == screen.Events && !m.ui.Filter.Open {
+		m.ui.Focus = defaultFocus
+	}
+}
+
 // enlargeCard switches the selected card, or else the first, to the next of a card's sizes.
 func (m *model) enlargeCard() {
+	m.overlays.close()
 	m.selectNode(max(m.selectedCard(), 0))
 	m.uiState.EnlargeCard()
 }

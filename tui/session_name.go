@@ -44,7 +44,7 @@ func (d *sessionNameDetector) handleKey(msg tea.KeyMsg) (cmd tea.Cmd, handled bo
 	}
 	isCharacter := isText(msg)
 	isInName := d.name != "" && !d.hasColon
-	acceptsShortcuts := !m.isEditing() && !m.isTooSmall()
+	acceptsShortcuts := !m.isEditing() && !m.isTooSmall() && !m.resultList.isOpen()
 	switch {
 	case d.hasColon && key == " ":
 		d.hasPaused = d.hasPaused || !isInBurst

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"fmt"
 	"slices"
 
 	tea "github.com/charmbracelet/bubbletea"
@@ -44,6 +45,14 @@ func (k *singleKeys) shortcutModes() modeStack {
 
 func (k *singleKeys) overlayMode() mode {
 	m := k.m
+	// These keys change the header, which a full-screen overlay covers.
+	changesSpeed := func(change func()) func() {
+		return func() {
+			change()
+			m.notice = fmt.Sprintf("speed: %gx", m.playback.speed)
+		}
+	}
+	hasSpeed := func() bool { return m.server == nil }
 	return mode{
 		name: "overlay", isOff: !m.overlays.isOpen(), hidesLowerHints: true,
 		bindings: []binding{
@@ -51,13 +60,27 @@ func (k *singleKeys) overlayMode() mode {
 			{keys: "up k", do: m.scrollAction(-1), label: "↑↓", hint: "scroll"},
 			{keys: "down j", do: m.scrollAction(1)},
 			{keys: "left h right l tab shift+tab 1 2 3 4 5 6 7 8 9", do: ignore},
-			hintRow("space", "next"),
-			hintRow("f", "filter"),
+			{keys: "+ =", when: hasSpeed, do: changesSpeed(m.playback.speedUp)},
+			{keys: "- _", when: hasSpeed, do: changesSpeed(m.playback.slowDown)},
+			hintRow("space", k.spaceHintInOverlay()),
+			hintRow("f", onlyIf(screen.FilterOf(&m.ui) != nil, "filter")),
 			hintRow("s", "save"),
-			hintRow("?", "keys"),
+			hintRow("?", onlyIf(!m.overlays.isTop(screen.HelpKeys), "keys")),
 			hintRow("q", "quit"),
 		},
 	}
+}
+
+// spaceHintInOverlay says what space does after it has closed the overlays, or is "" if it has
+// nothing to run.
+func (k *singleKeys) spaceHintInOverlay() string {
+	switch {
+	case k.m.server != nil:
+		return ""
+	case k.m.load != nil:
+		return "continue"
+	}
+	return spaceHints[k.situation()]
 }
 
 // A situation is a state of the run that has its own hints for the keys of playback.
@@ -126,6 +149,20 @@ func (k *singleKeys) situation() situation {
 	return beforeStep
 }
 
+// spaceHints has the situations in which space has something to run.
+var spaceHints = map[situation]string{
+	whileLinePlays:      "pause",
+	whileLinePaused:     "resume",
+	whileInSchedule:     "the rest",
+	whileScriptPlays:    "pause",
+	whileScriptPaused:   "continue",
+	beforeLesson:        "play the lesson",
+	beforeStep:          "next",
+	duringStatement:     "finish",
+	atPauseStatement:    "continue",
+	duringFinalElection: "continue",
+}
+
 // playbackMode has the keys that move through the run.
 func (k *singleKeys) playbackMode() mode {
 	m := k.m
@@ -144,24 +181,11 @@ func playbackBindings(m *model, now situation) []binding {
 	offersStepBack := isScriptWaiting || now.isAny(afterFailure, afterEnd)
 	offersEventBack := now.isAny(
 		whileLinePaused, duringStatement, duringFinalElection, afterTypedLine)
-	spaceHint := map[situation]string{
-		whileLinePlays:      "pause",
-		whileLinePaused:     "resume",
-		whileInSchedule:     "the rest",
-		whileScriptPlays:    "pause",
-		whileScriptPaused:   "continue",
-		beforeLesson:        "play the lesson",
-		beforeStep:          "next",
-		duringStatement:     "finish",
-		atPauseStatement:    "continue",
-		duringFinalElection: "continue",
-	}[now]
 	nextEventHint := map[situation]string{
 		duringStatement:     "step",
 		duringFinalElection: "next event",
 	}[now]
 	undoEvent := func() tea.Cmd { return m.goBack((*drive.Driver).Back) }
-	undoScriptStep := func() tea.Cmd { return m.goBack((*drive.Driver).BackBeat) }
 	return []binding{
 		// presenterRemote handles the arrow keys.
 		hintRow("← →", onlyIf(now == whileInSchedule, "one step")),
@@ -171,13 +195,13 @@ func playbackBindings(m *model, now situation) []binding {
 		{keys: "space .", when: m.hasLineInFlight, do: m.overlays.close, cmd: m.togglePause},
 		{keys: "space .", when: m.canStartClock, cmd: m.startClock},
 		{keys: "space .", do: m.overlays.close, cmd: m.nextStepOrPause,
-			hint: spaceHint, help: "next step"},
+			hint: spaceHints[now], help: "next step"},
 		hintRow("B", onlyIf(offersStepBack, "back")),
 		{keys: "n", do: m.overlays.close, cmd: m.nextEvent,
 			hint: onlyIf(canStep, "step"), help: "next event"},
 		{keys: "b", do: m.overlays.close, cmd: undoEvent,
 			hint: onlyIf(offersEventBack, "back"), help: "back one event"},
-		{keys: "B", do: m.overlays.close, cmd: undoScriptStep, help: "back one step"},
+		{keys: "B", do: m.overlays.close, cmd: m.undoStep, help: "back one step"},
 		{keys: "+ =", do: m.playback.speedUp, label: "+ -",
 			hint: onlyIf(now.isAny(whileLinePlays, whileScriptPlays), "speed"),
 			help: "faster, slower"},
@@ -203,11 +227,13 @@ func (k *singleKeys) generalMode() mode {
 	// The chart of a LOAD, or the tables of the latest results, take the picture's place until esc
 	// closes them.
 	canCloseResult := func() bool {
-		return !m.jobs.isBusy && (s.Load != nil || s.Step.Tables != nil)
+		return !m.jobs.isBusy && !m.isListSelected() && (s.Load != nil || s.Step.Tables != nil)
 	}
-	// The rows of some tables are marked on the cards and arrows instead.
-	isTableOnCards := s.Step.Marks != nil
-	isPictureCovered := s.Load != nil || (s.Step.Tables != nil && !isTableOnCards)
+	isPictureCovered := s.Load != nil || m.showsTable()
+	// On its way to the prompt, esc closes these.
+	showsTableOrEvents := m.showsTable() || m.ui.Focus.Panel == screen.Events
+	// A selection needs the footer for its own keys.
+	isUnselected := m.ui.Focus.Panel == screen.Cards && m.selectedCard() < 0
 	hasRaftOrSaga := len(s.Groups) > 0 || s.Saga != nil
 	hasOtherViews := isLocal && hasRaftOrSaga && s.Load == nil
 	hasProblem := len(s.Alarms) > 0 || len(s.Step.Waiting) > 0
@@ -216,10 +242,10 @@ func (k *singleKeys) generalMode() mode {
 		helpRow("name:", onlyIf(isLocal, "session; or :q1: GET x")),
 		// This row hides the account's numbered steps, which e shows.
 		{keys: "esc", when: func() bool { return m.uiState.ShowsSteps },
-			do: func() { m.uiState.ShowsSteps = false }},
+			do: func() { m.uiState.ShowsSteps = false }, hint: "close"},
 		{keys: "esc", when: m.canInterrupt, do: m.stop, hint: onlyIf(isBusy, "stop")},
-		{keys: "esc", when: func() bool { return m.prompt.isInUse }, do: m.prompt.reopen,
-			hint: onlyIf(returnsToPrompt, "prompt")},
+		{keys: "esc", when: func() bool { return m.prompt.isInUse }, cmd: m.prompt.reopen,
+			hint: onlyIf(returnsToPrompt, ifElse(showsTableOrEvents, "close", "prompt"))},
 		{keys: "u", do: m.overlays.close, cmd: m.returnToScript,
 			hint: onlyIf(isIdle && s.OffScript, "return to script"), help: "return to the script"},
 		{keys: "v", cmd: func() tea.Cmd { return m.switchView(forward) },
@@ -227,13 +253,16 @@ func (k *singleKeys) generalMode() mode {
 		{keys: "V", cmd: func() tea.Cmd { return m.switchView(backward) }},
 		{keys: "esc", when: canCloseResult, do: m.closeResultPicture,
 			hint: onlyIf(isIdle && isPictureCovered && !returnsToPrompt, "close")},
-		{keys: "esc", when: func() bool { return m.ui.Filter.Text != "" }, do: m.filter.clear},
-		{keys: "esc", do: m.clearSelection, help: "close, stop, or prompt"},
+		{keys: "esc", when: func() bool { return m.ui.Filter.Text != "" }, do: m.filter.clearEvents,
+			hint: onlyIf(m.ui.Focus.Panel == screen.Events, "clear")},
+		{keys: "esc", do: m.clearSelection, hint: onlyIf(m.ui.Focus.Panel == screen.Events, "close"),
+			help: "close, stop, or prompt"},
 		{keys: "e", cmd: m.explain, hint: onlyIf(isIdle && hasProblem, "why"), help: "explain why"},
 		{keys: ":", do: func() { m.openCommand("") },
 			hint: onlyIf(!returnsToPrompt, "command"), help: "type one statement"},
 		{keys: "#", do: func() { m.openCommand("#") }, help: "go to a step"},
 		{keys: "?", do: m.toggleHelp, hint: "keys", help: "help"},
+		m.resultList.openBinding(isUnselected),
 	}}
 }
 
@@ -279,7 +308,7 @@ func (k *singleKeys) selectionMode() mode {
 		{keys: "E", do: m.toggleEvents, hint: onlyIf(isUnselected, "events"),
 			help: "list the events"},
 		{keys: "f /", do: m.filter.open, hint: onlyIf(panel == screen.Events, "filter"),
-			help: "filter them"},
+			help: "filter events, log, keys"},
 		{keys: "[", do: func() { m.selectTxn(backward) }, label: "[ ]",
 			hint: onlyIf(panel == screen.Diagram, "transaction"), help: "other transactions"},
 		{keys: "]", do: func() { m.selectTxn(forward) }},
@@ -296,13 +325,22 @@ func (k *singleKeys) selectionMode() mode {
 
 func (k *singleKeys) screenMode() mode {
 	m := k.m
+	toEnd := func(direction int) func() {
+		return func() { screen.MoveToEnd(m.scene, &m.ui, m.w, m.h, direction, m.styles) }
+	}
+	// presenterRemote takes the page keys unless they have something to scroll.
+	pageHelp := "scroll, or undo, restore"
+	if m.server != nil {
+		pageHelp = "page up, page down"
+	} else if m.hasScript() {
+		pageHelp = "step, even on a card"
+	}
 	return mode{name: "screen", bindings: []binding{
 		{keys: "pgup ctrl+u", do: m.scrollPageAction(backward),
-			label: "pgup pgdn", help: "page up, page down"},
+			label: "pgup pgdn", help: pageHelp},
 		{keys: "pgdown ctrl+d", do: m.scrollPageAction(forward)},
-		// screen.Bottom is more rows than any list has.
-		{keys: "home", do: m.scrollAction(-screen.Bottom), label: "home end", help: "top, bottom"},
-		{keys: "end", do: m.scrollAction(screen.Bottom)},
+		{keys: "home", do: toEnd(backward), label: "home end", help: "top, bottom"},
+		{keys: "end", do: toEnd(forward)},
 		{keys: "t", do: m.nextTheme, help: "next theme"},
 		{keys: "s", do: m.saveScreenshot, help: "save as text and SVG"},
 		{keys: "q", cmd: m.quitDialog.open,

@@ -103,8 +103,8 @@ func (m *model) returnToScript() tea.Cmd {
 // Each job of runToEnd builds a scene, which takes longer than most steps. So a job runs at least
 // stepsPerJob steps, and a long script has at most about maxJobsToEnd jobs.
 const (
-	stepsPerJob = 20
-	maxJobsToEnd   = 25
+	stepsPerJob  = 20
+	maxJobsToEnd = 25
 )
 
 // runToEnd runs the rest of the script in several jobs, so that the screen shows the progress. It

@@ -39,6 +39,28 @@ func (m *model) closeResultPicture() {
 	m.refreshScene()
 }
 
+// showsTable reports whether the table of a result is in the picture's place. The rows of some
+// tables are marked on the cards and arrows instead.
+func (m *model) showsTable() bool {
+	return m.scene.Step.Tables != nil && m.scene.Step.Marks == nil && !m.isListSelected()
+}
+
+// closeTableOrChart is like closeResultPicture, but waits for a running job. It leaves the chart of
+// a running LOAD.
+func (m *model) closeTableOrChart() tea.Cmd {
+	switch {
+	case m.load != nil:
+	case m.isDriverAhead():
+		return m.submit(func(d *drive.Driver) error {
+			d.CloseChart()
+			return nil
+		})
+	case m.scene.Step.Tables != nil || m.scene.Load != nil:
+		m.closeResultPicture()
+	}
+	return nil
+}
+
 // toggleEvents shows the event list in the picture's place, or removes it. The list is shown while
 // it has the focus.
 func (m *model) toggleEvents() {
@@ -70,6 +92,7 @@ func (m *model) selectTxn(direction int) {
 	if m.jobs.isBusy {
 		return
 	}
+	m.overlays.close()
 	const noTxn = 0
 	txns := m.driver.Txns()
 	// If the index is -1, either direction leads to the first transaction.
@@ -94,6 +117,8 @@ func (m *model) explain() tea.Cmd {
 	step := &m.scene.Step
 	focus := m.ui.Focus
 	account := detail.FactsOf(step).Account
+	// An overlay would cover the answer.
+	m.overlays.close()
 	hasAccountSteps := account != nil && len(account.Steps) > 0
 	// The account's transaction may also have ended as a deadlock victim.
 	hasTxnEnded := step.IsEnding || step.IsVictim
@@ -102,7 +127,6 @@ func (m *model) explain() tea.Cmd {
 	saga := detail.FactsOf(step).AnnouncedSaga
 	isAboutSaga := saga != "" && !m.uiState.ShowsSteps
 	if hasAccountSteps && !isAboutWait && !isAboutSaga {
-		m.overlays.close()
 		m.uiState.ShowsSteps = !m.uiState.ShowsSteps
 		return nil
 	}

@@ -246,6 +246,7 @@ func (d *Driver) endStepwise() {
 		return
 	}
 	d.sess.Unsteer(stmt.journalPos)
+	d.resultLog = d.resultLog.Rebase(d.sess.Entered())
 	if hitBreakpoint {
 		// Done journals RUN without executing it.
 		d.sess.Done(stmt.st, d.sourceFileOf(stmt.kind), d.handleResult)

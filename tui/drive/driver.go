@@ -9,10 +9,12 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/sessionapi/substitution"
 	"conclave/repl/lang"
 	"conclave/repl/load"
 	"conclave/repl/session"
 	"conclave/tui/internal/player"
+	"conclave/tui/internal/resultlog"
 )
 
 // Driver runs a script forward and backward. It is not safe for concurrent use, except for
@@ -35,9 +37,13 @@ type Driver struct {
 	// typedText is the line that is being entered, for the result of a syntax error.
 	typedText string
 	// paste is that of the latest line; see player.Line.
-	paste int
+	paste     int
+	isPasting bool // a line of that paste is running
 	// pausesAtErrors is set while an action must end before it passes an error; see errorAhead.
 	pausesAtErrors bool
+	// isRunningHidden is set while a statement runs that the script hides.
+	isRunningHidden bool
+	redo            redoStack
 }
 
 // choices is how the user wants to watch the run. Going back keeps it.
@@ -59,6 +65,9 @@ type state struct {
 	scheduleStop scheduleStop // valid while a PLAY is active
 	revisit      revisitState
 	layout       keptLayout
+
+	resultLog resultlog.Log
+	lastTyped typedStmt
 
 	// What the results so far have left on the screen.
 	recentSessions []string // most recently active first
@@ -98,7 +107,7 @@ func New(sess *session.Sessions, script *Script) *Driver {
 	d.action.firstSeq = 1
 	d.script = script
 	d.cache.downSummaries = map[string]nodeSummary{}
-	d.adoptResults(sessionhook.Sessions.PromptResults(sess))
+	d.adoptResults(sessionhook.Sessions.PromptResults(sess), sessionhook.Sessions.PromptJournalLens(sess))
 	return d
 }
 
@@ -266,8 +275,9 @@ func (d *Driver) handleResult(r *session.Result) {
 		d.resultQueue = append(d.resultQueue, *r)
 	}
 	d.dropOutdated(r)
-	d.showNotes(r)
-	d.trackWarnings(r)
+	named := d.withTxnNames(r)
+	d.showNotes(named)
+	d.trackWarnings(named)
 	d.chart = cmp.Or(r.Load, d.chart)
 	d.switchViewFor(r)
 	d.trackViolation(r)
@@ -275,7 +285,7 @@ func (d *Driver) handleResult(r *session.Result) {
 	if d.active != nil {
 		d.activeResult.track(r, d.active)
 	}
-	d.transcribe(r)
+	d.transcribe(r, d.sess.Entered())
 	switch r.Stmt.(type) {
 	case lang.Say, lang.Pause, lang.Ask, lang.Use:
 		// The script panel shows no result beside these, nor beside an EXPECT that holds.
@@ -313,8 +323,8 @@ func (d *Driver) dropOutdated(r *session.Result) {
 	if isA[lang.Back](r.Stmt) {
 		d.cache.reset(d.sess.Cluster())
 	}
-	// Statements scheduled with AFTER may have changed a disk during the LOAD.
-	if r.Load != nil {
+	// A statement scheduled with AFTER may have changed a disk. During a LOAD, it has no result of its own.
+	if r.Load != nil || hasTrait(r.Stmt, lang.Disks) {
 		clear(d.cache.downSummaries)
 	}
 	if isBackOrNewCluster(r) {
@@ -335,8 +345,8 @@ func (d *Driver) dropOutdated(r *session.Result) {
 	}
 }
 
-// showNotes makes the notes of a typed statement or an EXPECT the notice. A schedule's analysis
-// shows its own.
+// showNotes makes the notes of a typed statement or an EXPECT the notice. Of any other statement, it
+// shows only a substitution. A schedule's analysis shows its own notes.
 func (d *Driver) showNotes(r *session.Result) {
 	showsNotes := r.File == typedFile || isA[lang.Expect](r.Stmt)
 	notes := d.withoutCrashNotes(r.Notes)
@@ -345,6 +355,9 @@ func (d *Driver) showNotes(r *session.Result) {
 		notes = slices.Concat(r.Told[1:], notes)
 	}
 	d.action.pauseNotice = ""
+	if !showsNotes && substitution.IsNoted(r) {
+		d.action.notice = substitution.Note
+	}
 	if len(notes) == 0 || !showsNotes || isScheduleAnalysis(r) {
 		return
 	}
@@ -362,7 +375,9 @@ func (d *Driver) showNotes(r *session.Result) {
 func (d *Driver) runHidden(st lang.Statement) {
 	before := d.transcript
 	hasShownEvents := d.numStepResults > 0 && d.stepStart < d.nextSeq()
+	d.isRunningHidden = true
 	d.sess.Stream(st, d.sourceFileOf(scriptStmt), d.handleResult)
+	d.isRunningHidden = false
 	if isA[lang.Back](st.Node) || replacesCluster(st.Node) {
 		before, hasShownEvents = transcript{}, false
 	}

@@ -133,7 +133,7 @@ func (in *inspection) checkLine(
 	notice := ""
 	for i, r := range slices.Backward(results) {
 		isOutdated := isA[lang.BreakClear](r.Stmt) && i < len(results)-1
-		notes := where(r.Notes, func(note string) bool { return !in.isOnACard(note) && !isOutdated })
+		notes := where(in.d.withTxnNames(&r).Notes, func(note string) bool { return !in.isOnACard(note) && !isOutdated })
 		if isA[lang.KillClient](r.Stmt) && r.Told != nil {
 			notes = slices.Concat(r.Told[1:], notes)
 		}

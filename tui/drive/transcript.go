@@ -65,15 +65,23 @@ func (d *Driver) maybeBeginStep() {
 	}
 }
 
-// adoptResults makes the results of the plain prompt those of earlier steps.
-func (d *Driver) adoptResults(results []session.Result) {
+// adoptResults makes the results of the plain prompt those of earlier steps. journalLens has the
+// length of the journal after each, as far as it is known.
+func (d *Driver) adoptResults(results []session.Result, journalLens []int) {
 	for i := range results {
-		d.transcribe(&results[i])
+		journalLen := 0
+		if i < len(journalLens) {
+			journalLen = journalLens[i]
+		}
+		d.transcribe(&results[i], journalLen)
 	}
 	d.transcript = transcript{recentResults: d.recentResults, isFromPrompt: len(d.recentResults) > 0}
 }
 
-func (d *Driver) transcribe(r *session.Result) {
+// transcribe adds a result to the transcript and to the result log. journalLen is the length of the
+// journal after it.
+func (d *Driver) transcribe(r *session.Result, journalLen int) {
+	d.trackClusterInLog(r, journalLen)
 	isTyped := r.File == typedFile
 	switchesSession := isA[lang.Use](r.Stmt) && r.Error == nil
 	isTypedError := isTyped && r.Error != nil
@@ -106,6 +114,7 @@ func (d *Driver) transcribe(r *session.Result) {
 	d.inheritWarnings(&kept)
 	d.markIntervention(&kept)
 	d.recentResults = appendResult(d.recentResults, &kept)
+	d.logResult(&kept, journalLen)
 	d.numStepResults++
 	d.stepHasRunLoad = d.stepHasRunLoad || r.Load != nil
 	// The chart of a LOAD is drawn as the picture, which no table may cover.

@@ -225,6 +225,7 @@ func (p linePlayer) runFirst(line typedLine, isAtPauseStmt bool) (isPlaying bool
 	// This resets d.action and other fields, some of which are restored below.
 	entry := d.pushUndoAtStepStart()
 	stmt.firstActionID = entry.actionID
+	d.lastTyped = typedStmt{st, d.typedText, entry.actionID}
 	d.isAtPauseStmt = isAtPauseStmt
 	d.needsNewStep = !line.isContinued
 	// The screen marks the changes of a whole line together, and a SAY leaves the marks that it
@@ -299,6 +300,8 @@ func (p linePlayer) runAtOnce(stmt *activeStmt, entry *undoEntry) {
 	case isA[lang.Back](st.Node):
 		kept := sessionhook.Sessions.EntriesKept(d.sess, entry.journalPos)
 		if hasUndoneEntries := kept < entry.journalLen; hasUndoneEntries {
+			// A BACK that creates its session adds an entry, which its result has counted as kept.
+			d.resultLog = d.resultLog.Truncate(kept)
 			p.resumeAfterBack(kept)
 		}
 	case st.Node == lang.Auto{On: false} && d.active.isPromptLineOrClock():

@@ -21,6 +21,8 @@ type warningLog struct {
 	latest     []shownWarning // oldest first
 	numEarlier int            // the warnings before those
 	pasteStop  string         // why the paste has stopped, or ""
+	// numFailures counts the statements of the paste that have failed.
+	numFailures int
 }
 
 type shownWarning struct{ statement, message string }
@@ -41,6 +43,9 @@ func (d *Driver) trackWarnings(r *session.Result) {
 	}
 	if !isScheduleAnalysis(r) && !detail.HasWarningsInReport(r) {
 		d.warnings.add(r)
+	}
+	if d.isPasting && r.Error != nil {
+		d.warnings.numFailures++
 	}
 	d.fix = prompt.FixAfter(d.fix, r)
 }
@@ -76,7 +81,9 @@ func (p linePlayer) RefusePaste(stmts []lang.Statement) {
 // enterPasted runs a line of a paste at once, unless the paste has stopped.
 func (d *Driver) enterPasted(stmts []lang.Statement) (skipped string) {
 	sessionhook.Sessions.SetPaste(d.sess, d.paste)
+	d.isPasting = d.paste != 0
 	skipped = d.runLineAtOnce(stmts)
+	d.isPasting = false
 	if !sessionhook.Sessions.HasPasteStopped(d.sess) {
 		return skipped
 	}
@@ -105,6 +112,9 @@ func (b *sceneBuilder) addWarnings(s *scene.Scene) {
 		default:
 			list = append(list, sanitize(w.statement)+": "+w.message)
 		}
+	}
+	if n := d.warnings.numFailures; n > 0 {
+		list = append(list, phrase.Count(n, "statement")+" of the paste failed: @ lists all results")
 	}
 	if report := d.differenceReport(); report != "" {
 		list = append(list, report)

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"conclave/repl/lang"
+	"conclave/repl/session"
+	"conclave/tui/internal/resultlog"
 )
 
 // Player runs typed lines step by step, so that the user can watch them and intervene. After the
@@ -50,6 +52,26 @@ type Player interface {
 type PasteRefuser interface {
 	// RefusePaste notes the statements of a paste that does not run, so that a COMMIT can warn of its writes.
 	RefusePaste(stmts []lang.Statement)
+}
+
+// ResultLister has further methods of the driver's Player, for the list of all results.
+type ResultLister interface {
+	// Results returns the results that have not been undone, and that no script hides.
+	Results() resultlog.Log
+	// FormatResult returns the row of a statement that a server's client has run. It does not use the
+	// driver.
+	FormatResult(*session.Result) resultlog.Row
+}
+
+// Undoer has further methods of the driver's Player, for a run without a script. They return the
+// statement, or "" if they have done nothing.
+type Undoer interface {
+	// UndoStep undoes the latest typed statement, with all that has followed it.
+	UndoStep() (undone string, err error)
+	// RedoStep restores what UndoStep has last undone.
+	RedoStep() (restored string, err error)
+	// CanRedo reports whether there is such a statement, and the run has not moved since.
+	CanRedo() bool
 }
 
 // Stepper moves through a PLAY. Its steps are the operations of the schedule, each of which may

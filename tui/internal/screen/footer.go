@@ -20,7 +20,7 @@ import (
 // The input line is one of three. The prompt takes statements, as the REPL does; it stays on the
 // screen while it is closed, that is, while keys are shortcuts. The command line, after ":", takes
 // one statement and disappears. While either is open, UI.Command holds its text. The filter, after
-// "/", selects events.
+// "/", selects the rows of a list.
 
 // footerRows returns the rows of the footer: the key hints, and below them the prompt if it is
 // shown.
@@ -34,19 +34,24 @@ func (p *painter) footerRows() int {
 // footerTop returns the first row of the footer.
 func (p *painter) footerTop() int { return p.c.H - p.footerRows() }
 
-// drawFooter draws the key hints and the input line. Without a prompt they share one row.
+// drawFooter draws the feedback to a key below an overlay, the key hints and the input line. Without a
+// prompt, the hints and the line share one row.
 func (p *painter) drawFooter() {
+	p.drawFeedback()
 	footer, prompt := rowsFrom(p.c.All(), p.footerTop(), p.footerRows()), &p.ui.state.Prompt
 	footer.Fill(style.Text)
-	if isTyping := p.ui.Command.Open || p.ui.Filter.Open; prompt.IsShown || !isTyping {
+	filter := OpenFilter(p.ui)
+	// The list of results takes the keys from the line on which it was opened.
+	hasLine := p.ui.Command.Open && !p.listsResults()
+	if isTyping := hasLine || filter != nil; prompt.IsShown || !isTyping {
 		drawHints(footer, p.ui.Hints)
 	}
 	input := rowsFrom(footer, footer.H-1, 1)
 	switch {
-	case p.ui.Command.Open:
+	case hasLine:
 		p.drawCommandLine(input)
-	case p.ui.Filter.Open:
-		p.drawInput(input, "/ ", p.ui.Filter)
+	case filter != nil:
+		p.drawInput(input, "/ ", *filter)
 	case prompt.IsShown:
 		// A closed prompt keeps what the user had typed.
 		input.Put(edgeWidth, 0, prompt.Label+prompt.Draft, style.Line)

@@ -16,8 +16,12 @@ import (
 func (p *painter) helpLines(w int) (lines []displayLine) {
 	const frameRows = 6 // the footer, and the overlay's borders and padding
 	height := p.c.H - frameRows
+	if join := p.ui.state.JoinHelp; join != nil {
+		lines = append(textLines(join, w), newLine())
+	}
 	if terms := p.ui.state.Terms; terms != nil {
-		lines = append(termLines(terms, w, height), newLine())
+		lines = append(lines, termLines(terms, w, height-len(lines))...)
+		lines = append(lines, newLine())
 	}
 	sections := make([]widget.Section, len(p.ui.Help))
 	for i, g := range p.ui.Help {

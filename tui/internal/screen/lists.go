@@ -1,9 +1,9 @@
 package screen
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
-	"strings"
 
 	"conclave/internal/text/lazy"
 	"conclave/internal/text/phrase"
@@ -24,10 +24,16 @@ const listRows = 12
 
 func (p *painter) eventList() picture {
 	pic := picture{title: "[events]", note: "f filters", defaultTop: Bottom, wantedHeight: listRows}
-	if text := p.ui.Filter.Text; text != "" {
-		pic.note = "/" + text
+	events := p.ui.state.SearchedEvents
+	if events == nil {
+		events = p.s.Events
 	}
-	pic.lines = eventLines(Matching(p.s.Events, p.ui.Filter.Text))
+	matches, found := searchEvents(events, p.ui.Filter.Text)
+	pic.note = cmp.Or(found.String(), pic.note)
+	pic.lines = eventLines(matches)
+	if found.isInVain() {
+		pic.lines = found.noMatchLines()
+	}
 	return pic
 }
 
@@ -49,22 +55,9 @@ func eventLines(events []scene.Event) (lines []displayLine) {
 		lines = append(lines, displayLine{spans: line, isChanged: isNew})
 	}
 	if len(lines) == 0 {
-		lines = append(lines, dimLine("No event matches the filter."))
+		lines = append(lines, dimLine("Nothing has happened yet."))
 	}
 	return lines
-}
-
-// Matching returns the events that contain every word of filter, ignoring case.
-func Matching(events []scene.Event, filter string) []scene.Event {
-	words := strings.Fields(strings.ToLower(filter))
-	return slices.DeleteFunc(slices.Clone(events), func(e scene.Event) bool {
-		text := strings.ToLower(e.Node + " " + e.Words)
-		// The filter "T4" also finds an event whose text does not name its transaction.
-		if e.Txn > 0 {
-			text += " t" + strconv.FormatUint(e.Txn, 10)
-		}
-		return slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
-	})
 }
 
 func (p *painter) scriptList() picture {

@@ -3,6 +3,7 @@ package screen
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
@@ -35,6 +36,7 @@ type overlayBox struct {
 	frame    canvas.Rect
 	padding  int           // blank rows below the top border
 	headings []displayLine // drawn above the viewport
+	search   string        // what the filter has found, or ""
 }
 
 // layOutOverlay positions an overlay, and gives its viewport the content, height and offset.
@@ -43,11 +45,17 @@ func (p *painter) layOutOverlay(o *Overlay) overlayBox {
 	if o.Kind == Words {
 		w = WordsWidth(p.c.W)
 	}
-	lines := p.overlayLines(o, w)
+	lines, found := p.filteredLines(o, w)
 	if extra := len(lines) - maxOverlayLines; extra > 0 {
-		lines = append(lines[:maxOverlayLines], dimLine(moreLabel(extra, "line", p.c.W)))
+		more := []displayLine{dimLine(moreLabel(extra, "line", p.c.W))}
+		if o.Kind == NodeLog {
+			// The latest records matter most.
+			lines = append(more, lines[extra:]...)
+		} else {
+			lines = slices.Concat(lines[:maxOverlayLines], more)
+		}
 	}
-	box := overlayBox{frame: canvas.Rect{W: p.c.W, H: p.footerTop()}, padding: 1}
+	box := overlayBox{frame: canvas.Rect{W: p.c.W, H: p.overlayBottom()}, padding: 1, search: found.String()}
 	bottomPadding := 0
 	if !isFullScreen(o) {
 		textWidth := phrase.Width(padded(o.Title))
@@ -66,6 +74,7 @@ func (p *painter) layOutOverlay(o *Overlay) overlayBox {
 	o.viewport.Height = max(box.frame.H-boxBorders-box.padding-bottomPadding-len(box.headings), 1)
 	o.viewport.SetLines(withMargin(lines))
 	o.viewport.SetYOffset(o.Scroll)
+	o.keepCursorInView()
 	return box
 }
 
@@ -98,10 +107,60 @@ func (p *painter) drawOverlay(o *Overlay) {
 	for y, line := range v.Visible() {
 		spans(line).put(text, overlayInset-markCell, len(box.headings)+y)
 	}
-	if total := v.TotalLineCount(); total > v.Height {
-		position := fmt.Sprintf(" %d–%d of %d ", v.YOffset+1, v.YOffset+v.VisibleLineCount(), total)
-		a.PutRight(a.W-cornerWidth, a.H-1, position, style.Dim)
+	if line := o.cursorLine(); line >= 0 {
+		// The cursor is no part of the content, which the viewport would measure again at each move.
+		y := len(box.headings) + line - v.YOffset
+		text.Put(overlayInset-markCell, y, changeMark, style.Accent)
+		head := o.results.lines[line].spans[:rowHeadSpans]
+		head.in(style.BandAccent).put(text, overlayInset, y)
 	}
+	position := ""
+	if total := v.TotalLineCount(); total > v.Height {
+		position = fmt.Sprintf(" %d–%d of %d ", v.YOffset+1, v.YOffset+v.VisibleLineCount(), total)
+	}
+	if box.search != "" {
+		search := padded(box.search)
+		inset(a, cornerWidth).Put(0, a.H-1, search, style.Accent)
+		if phrase.Width(search+position) > a.W-2*cornerWidth {
+			// How much has been searched matters more.
+			position = ""
+		}
+	}
+	a.PutRight(a.W-cornerWidth, a.H-1, position, style.Dim)
+}
+
+// feedbackLines returns the lines between the overlays and the footer. They repeat the result and the
+// notice that the latest key has caused, because the overlays cover the results.
+func (p *painter) feedbackLines() (lines []displayLine) {
+	const maxRows = 3
+	feedback, w := p.ui.state.Feedback, p.lineWidth()
+	coversResults := func(o Overlay) bool { return o.Kind != Words }
+	if !slices.ContainsFunc(p.ui.Overlays, coversResults) {
+		return nil
+	}
+	if feedback.ShowsResult {
+		done, waiting := p.resultRows()
+		isOld := func(r resultRow) bool { return !r.IsNew }
+		rows := lastN(slices.DeleteFunc(append(done, waiting...), isOld), maxRows)
+		cols := measureResults(rows, w)
+		for i := range rows {
+			lines = append(lines, cols.oneLine(&rows[i], w))
+		}
+	}
+	if feedback.Notice != "" {
+		lines = append(lines, newLines(spans{{feedback.Notice, style.Accent}}.wrap(w, 0, maxRows))...)
+	}
+	return lines
+}
+
+// overlayBottom returns the first row below the lowest overlay.
+func (p *painter) overlayBottom() int { return p.footerTop() - len(p.feedbackLines()) }
+
+func (p *painter) drawFeedback() {
+	lines := p.feedbackLines()
+	a := rowsFrom(p.c.All(), p.footerTop()-len(lines), len(lines))
+	a.Fill(style.Text)
+	drawLines(a, lines)
 }
 
 // placeBox returns the top row, height and vertical padding of a box with the given number of
@@ -110,8 +169,10 @@ func (p *painter) drawOverlay(o *Overlay) {
 func (p *painter) placeBox(o *Overlay, lines int) (y, h, padding int) {
 	bottom := p.at.divider.Y
 	h = lines + boxBorders
-	if headerRows+h > bottom && (o.MayCoverCaption || o.Kind == HelpKeys) {
-		bottom = p.footerTop()
+	needsMoreRows := headerRows+h > bottom && (o.MayCoverCaption || o.Kind == HelpKeys)
+	// A box above the list of results must not follow the divider, which is hidden, and moves on a server.
+	if needsMoreRows || p.listsResults() {
+		bottom = p.overlayBottom()
 	}
 	// Padding takes a blank row above the text, and one below.
 	if spareRows := bottom - headerRows - h; spareRows >= 2 {

@@ -54,7 +54,10 @@ func ScrollBy(s *scene.Scene, ui *UI, w, h int, lines int, st *style.Styles) {
 	if p.isTooSmall() {
 		return
 	}
-	if o := p.topOverlay(); o != nil {
+	if o := p.topOverlay(); o != nil && o.results != nil {
+		// The next layout scrolls to the cursor.
+		o.moveCursor(lines)
+	} else if o != nil {
 		o.viewport.SetYOffset(o.viewport.YOffset + lines)
 		o.Scroll = o.viewport.YOffset
 	} else if hasScrolledCard := p.scrollCard(lines); !hasScrolledCard {

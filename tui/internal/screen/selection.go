@@ -69,6 +69,20 @@ func Move(s *scene.Scene, ui *UI, w, h int, dx, dy int, st *style.Styles) {
 	}
 }
 
+// MoveToEnd selects the first (direction -1) or the last (1) message or session, or else scrolls to
+// the top or the bottom.
+func MoveToEnd(s *scene.Scene, ui *UI, w, h int, direction int, st *style.Styles) {
+	f := &ui.Focus
+	if isInList := f.Panel == Wire || f.Panel == Sessions; !isInList || len(ui.Overlays) > 0 {
+		// Bottom is more rows than any content has.
+		ScrollBy(s, ui, w, h, direction*Bottom, st)
+		return
+	}
+	f.Item = clamp(direction*Bottom, 0, max(itemCount(s, f.Panel)-1, 0))
+	// The list scrolls to its selection.
+	ui.Scroll[Diagram] = 0
+}
+
 // MessageAt returns the index of the message in flight whose row of the sequence diagram contains
 // the cell (x, y), or -1. The index is one of Network.Messages. Each such message is the only event
 // of its row.

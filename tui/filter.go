@@ -1,0 +1,67 @@
+package tui
+
+import (
+	tea "github.com/charmbracelet/bubbletea"
+
+	"conclave/tui/internal/screen"
+	"conclave/tui/scene"
+)
+
+// listFilter edits the filter of the top overlay, or else that of the events. Each edit applies at once.
+type listFilter struct {
+	m     *model
+	field textField // edits the filter that is open
+	// searched is the scene for which State.SearchedEvents was read, or nil.
+	searched *scene.Scene
+}
+
+func (f *listFilter) open() {
+	m := f.m
+	filter := screen.FilterOf(&m.ui)
+	if filter == nil {
+		m.notice = "this view has no filter"
+		return
+	}
+	filter.Open = true
+	filter.Cursor = len(filter.Text)
+	if !m.overlays.isOpen() {
+		m.ui.Focus = screen.Focus{Panel: screen.Events}
+	}
+}
+
+func (f *listFilter) isOpen() bool { return screen.OpenFilter(&f.m.ui) != nil }
+
+func (f *listFilter) clearEvents() { f.m.ui.Filter = screen.Input{} }
+
+func (f *listFilter) mode() mode {
+	// The overlays may have moved in memory since the last key.
+	filter := screen.OpenFilter(&f.m.ui)
+	f.field.Input = filter
+	paste := func(text string) tea.Cmd {
+		f.field.insert(singleLine(text))
+		return nil
+	}
+	return mode{name: "filter", otherKey: f.field.edit, paste: paste, bindings: []binding{
+		{keys: "enter tab ctrl+j", do: func() { filter.Open = false }, hint: "apply"},
+		{keys: "esc", do: func() { *filter = screen.Input{} }, hint: "clear"},
+	}}
+}
+
+// fetchEvents lets the filter of the list of events search as many as their overlay has. The scene
+// has only the latest few hundred.
+func (f *listFilter) fetchEvents() {
+	m := f.m
+	switch {
+	case m.ui.Filter.Text == "" || m.ui.Focus.Panel != screen.Events:
+		f.searched = nil
+		m.uiState.SearchedEvents = nil
+	case f.searched == m.scene:
+	case m.isDriverAhead():
+		// The list must follow the scene, as during a LOAD.
+		f.searched = nil
+		m.uiState.SearchedEvents = nil
+	default:
+		f.searched = m.scene
+		m.uiState.SearchedEvents = m.driver.Events()
+	}
+}

@@ -1,0 +1,230 @@
+package screen
+
+import (
+	"slices"
+	"strconv"
+
+	"conclave/internal/text/phrase"
+	"conclave/tui/internal/detail"
+	"conclave/tui/internal/resultlog"
+	"conclave/tui/scene"
+	"conclave/tui/style"
+)
+
+// This file has the list of all results, an overlay with a cursor:
+//
+//	╭─ results: 3 statements, 1 failed ───────────────────────────╮
+//	│    1  main   T1  PUT cat tom      → committed @2            │
+//	│ ▸✗ 2  main   T2  INCR cat 1       → not integer  cat is tom │    the selected row, a failure
+//	│    3  main   T3  GET cat          → tom                     │
+//	│       carol  T5  GET bob          → waits for bob           │    a statement without a result yet
+//	╰─────────────────────────────────────────────────────────────╯
+
+// resultList is the content of the overlay AllResults.
+type resultList struct {
+	rows       []resultlog.Row // those of the waiting sessions come last, and have no Number
+	numDropped int
+
+	// The last layout is kept, because thousands of rows take milliseconds.
+	filter  string
+	width   int
+	matches []int // the index in rows of each line
+	lines   []displayLine
+}
+
+// ResultsOverlay returns the list of the rows of log, and of the sessions that wait in s. Its last
+// row is selected.
+func ResultsOverlay(log resultlog.Log, s *scene.Scene) Overlay {
+	o := Overlay{Kind: AllResults, Scroll: Bottom}
+	SetResults(&o, log, s)
+	return o
+}
+
+// listsResults reports whether the list is open. Other overlays may be above it.
+func (p *painter) listsResults() bool {
+	return slices.ContainsFunc(p.ui.Overlays, func(o Overlay) bool { return o.Kind == AllResults })
+}
+
+// SetResults replaces the rows of a ResultsOverlay. A cursor on the last row moves to the new last
+// row.
+func SetResults(o *Overlay, log resultlog.Log, s *scene.Scene) {
+	list := &resultList{}
+	list.rows, list.numDropped = log.Rows()
+	o.Title = list.title()
+	statuses := detail.FactsOf(&s.Step)
+	for i := range s.Sessions {
+		if session := &s.Sessions[i]; slices.Contains(s.Step.Waiting, session.Name) && !session.Saga {
+			row := sessionRow(session, statuses)
+			txn, _ := phrase.ParseTxn(session.Txn)
+			list.rows = append(list.rows, resultlog.Row{Result: row.Result, Status: row.status, TxnID: txn})
+		}
+	}
+	if old := o.results; old == nil || o.cursor >= len(old.rows)-1 {
+		o.cursor = len(list.rows) - 1
+	} else {
+		o.cursor -= list.numDropped - old.numDropped
+	}
+	o.results = list
+}
+
+func (l *resultList) title() string {
+	title := "results: " + phrase.Count(len(l.rows), "statement")
+	numFailed := 0
+	for i := range l.rows {
+		if l.rows[i].IsFailure {
+			numFailed++
+		}
+	}
+	if numFailed > 0 {
+		title += ", " + phrase.Number(numFailed) + " failed"
+	}
+	if l.numDropped > 0 {
+		title += "; " + phrase.Number(l.numDropped) + " earlier dropped"
+	}
+	return title
+}
+
+// layOut returns a line of w cells for each row that matches filter.
+func (l *resultList) layOut(filter string, w int) ([]displayLine, searchResult) {
+	if l == nil {
+		// Package panel lets a program build an overlay of any Kind.
+		return nil, searchResult{}
+	}
+	if l.filter != filter || l.width != w {
+		l.filter = filter
+		l.width = w
+		l.findMatches()
+		l.formatMatches()
+	}
+	found := searchResult{
+		filter: filter, noun: "result", numMatches: len(l.matches), numSearched: len(l.rows),
+		numOmitted: l.numDropped,
+	}
+	switch {
+	case len(l.rows) == 0:
+		return []displayLine{dimLine("No statement has run yet.")}, found
+	case found.isInVain():
+		return found.noMatchLines(), found
+	}
+	return l.lines, found
+}
+
+func (l *resultList) findMatches() {
+	q := parseQuery(l.filter)
+	l.matches = nil
+	for i := range l.rows {
+		r := &l.rows[i]
+		if len(q) == 0 || q.matches(r.Session, r.Txn, r.Statement, r.Answer, r.Detail) {
+			l.matches = append(l.matches, i)
+		}
+	}
+}
+
+func (l *resultList) formatMatches() {
+	rows := make([]resultRow, len(l.matches))
+	for i, at := range l.matches {
+		rows[i] = brightRow(&l.rows[at])
+	}
+	numberWidth := len(strconv.Itoa(l.numDropped + len(l.rows)))
+	cols := measureResults(rows, l.width)
+	l.lines = make([]displayLine, len(rows))
+	for i, at := range l.matches {
+		head := rowHead(&l.rows[at], numberWidth)
+		l.lines[i] = newLine(append(head, cols.oneLine(&rows[i], l.width-head.width()).spans...)...)
+	}
+}
+
+// brightRow returns a row in the inks of a new result. Those of an earlier one would hide its tone.
+func brightRow(r *resultlog.Row) resultRow {
+	row := resultRow{Result: r.Result, status: r.Status}
+	row.IsNew = true
+	return row
+}
+
+// rowHeadSpans is the length of a rowHead, which the cursor highlights.
+const rowHeadSpans = 2
+
+// rowHead returns the mark of a failure, and the row's number.
+func rowHead(r *resultlog.Row, numberWidth int) spans {
+	mark, number := " ", ""
+	if r.IsFailure {
+		mark = "✗"
+	}
+	if r.Number > 0 {
+		number = strconv.Itoa(r.Number)
+	}
+	return spans{{mark + " ", style.Bad}, {padLeft(number, numberWidth) + columnGap, style.Dim}}
+}
+
+// cursorLine returns the index of the selected line, or -1 if there is none. If the filter hides the
+// cursor's row, the next row that matches is selected, or else the last.
+func (o *Overlay) cursorLine() int {
+	if o.results == nil {
+		return -1
+	}
+	line, _ := slices.BinarySearch(o.results.matches, o.cursor)
+	return min(line, len(o.results.matches)-1)
+}
+
+// moveCursor moves the cursor down by a number of lines. It stops at either end.
+func (o *Overlay) moveCursor(lines int) {
+	if line := o.cursorLine(); line >= 0 {
+		matches := o.results.matches
+		o.cursor = matches[clamp(line+lines, 0, len(matches)-1)]
+	}
+}
+
+// keepCursorInView scrolls the viewport as little as is needed.
+func (o *Overlay) keepCursorInView() {
+	if line, v := o.cursorLine(), &o.viewport; line >= 0 {
+		v.SetYOffset(clamp(v.YOffset, line-v.Height+1, line))
+		o.Scroll = v.YOffset
+	}
+}
+
+// refilter brings the matches up to date with the overlay's filter, which the user may have edited since
+// the last frame.
+func (o *Overlay) refilter() {
+	if l := o.results; l.filter != o.filter.Text || l.width == 0 {
+		l.filter = o.filter.Text
+		l.width = 0 // the next frame formats the lines
+		l.findMatches()
+	}
+}
+
+// SelectedResult returns the selected row of a ResultsOverlay, or nil if it shows none.
+func SelectedResult(o *Overlay) *resultlog.Row {
+	o.refilter()
+	if line := o.cursorLine(); line >= 0 {
+		return &o.results.rows[o.results.matches[line]]
+	}
+	return nil
+}
+
+// SelectFailure selects the next (direction 1) or the previous (-1) failure that the filter shows,
+// and reports whether there is one.
+func SelectFailure(o *Overlay, direction int) bool {
+	o.refilter()
+	l := o.results
+	for line := o.cursorLine() + direction; line >= 0 && line < len(l.matches); line += direction {
+		if l.rows[l.matches[line]].IsFailure {
+			o.cursor = l.matches[line]
+			return true
+		}
+	}
+	return false
+}
+
+// WholeText returns all the text of a row, wrapped to width w.
+func WholeText(r *resultlog.Row, w int) (lines []string) {
+	const indent, maxLines = len("  "), 40
+	for _, text := range []string{r.Session + ": " + r.Statement, "→ " + r.Answer, r.Detail} {
+		if text == "" {
+			continue
+		}
+		for _, line := range (spans{{text, style.Text}}).wrap(w, indent, maxLines) {
+			lines = append(lines, line.text())
+		}
+	}
+	return lines
+}
