@@ -31,7 +31,9 @@ func (p *painter) eventList() picture {
 	matches, found := searchEvents(events, p.ui.Filter.Text)
 	pic.note = cmp.Or(found.String(), pic.note)
 	pic.lines = eventLines(matches)
-	if found.isInVain() {
+	if len(events) == 0 {
+		pic.lines = []displayLine{dimLine("Nothing has happened yet.")}
+	} else if found.isInVain() {
 		pic.lines = found.noMatchLines()
 	}
 	return pic
@@ -55,7 +57,7 @@ func eventLines(events []scene.Event) (lines []displayLine) {
 		lines = append(lines, displayLine{spans: line, isChanged: isNew})
 	}
 	if len(lines) == 0 {
-		lines = append(lines, dimLine("Nothing has happened yet."))
+		lines = append(lines, dimLine("No event matches the filter."))
 	}
 	return lines
 }
