@@ -142,7 +142,8 @@ func checkPrivileges(t *testing.T, user login, allowsKeyWrites bool) {
 			before := state()
 			for _, line := range linesOf(table[need]) {
 				if output := run(prefix + line); verdictOf(output) != want {
-					t.Errorf("%s: %s must be %s: %s", client, line, want, output)
+					// A fault that has run could make the next statements wait for ever.
+					t.Fatalf("%s: %s must be %s: %s", client, line, want, output)
 				}
 				if need == adminOnly && user.isAdmin { // undo whatever it has done
 					checkMatch(t, "RESET after "+line, simple("CONCLAVE RESET")+simple(createTable), "^<nil><nil>$")
