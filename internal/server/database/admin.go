@@ -16,13 +16,13 @@ import (
 // AdviseAdminLogin returns the sentence that tells a user how to become admin, with the same kind of client.
 func (c *Conn) AdviseAdminLogin() string {
 	switch {
-	case !c.HasAdminLogin:
+	case c.AdminAddress == "":
 		return "The server has no admin password: it was started without CONCLAVE_ADMIN_PASSWORD."
 	case c.host == nil:
-		return "Connect as the user admin: psql " + join.Quote("postgres://admin@"+c.ServerAddress+"/conclave")
+		return "Connect as the user admin: psql " + join.Quote("postgres://admin@"+c.AdminAddress+"/conclave")
 	}
 	return "To be the user admin, set CONCLAVE_ADMIN_PASSWORD, and run: conclave connect " +
-		join.Quote("admin@"+c.ServerAddress)
+		join.Quote("admin@"+c.AdminAddress)
 }
 
 // Reset runs RESET for the dashboard, which must not hold the mutex.

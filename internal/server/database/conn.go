@@ -39,10 +39,9 @@ type NoticeFlusher interface{ FlushNotices() }
 type Identity struct {
 	User, Database, Application string
 	IsAdmin                     bool
-	// HasAdminLogin means that the server has a password for the user admin.
-	HasAdminLogin bool
-	// ServerAddress is the host and the port at which the client has reached the server.
-	ServerAddress string
+	// AdminAddress is the host and the port at which this client could log in as admin. It is "" if the server has
+	// no password for that user.
+	AdminAddress string
 }
 
 // Conn is one connection to the cluster, and the conn.Backend of its SQL. Its methods must be called

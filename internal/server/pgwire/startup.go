@@ -56,11 +56,11 @@ func (c *connection) startup() *sqlerr.Error {
 	if err != nil {
 		return err
 	}
-	c.connect(database.Identity{
-		User: user, Database: cmp.Or(hello.Parameters["database"], user), IsAdmin: isAdmin,
-		HasAdminLogin: c.server.adminVerifier != nil,
-		ServerAddress: cmp.Or(hello.Parameters[remote.AddressParameter], raw.LocalAddr().String()),
-	})
+	identity := database.Identity{User: user, Database: cmp.Or(hello.Parameters["database"], user), IsAdmin: isAdmin}
+	if c.server.adminVerifier != nil {
+		identity.AdminAddress = cmp.Or(hello.Parameters[remote.AddressParameter], raw.LocalAddr().String())
+	}
+	c.connect(identity)
 	if err := c.db.SelectDatabase(); err != nil {
 		return err
 	}
