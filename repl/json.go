@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"conclave/internal/sessionapi/play"
+	"conclave/internal/sessionapi/walrows"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -204,6 +205,12 @@ func (o *jsonWriter) row(t *result.Table, row []result.Cell) {
 			o.item().text(t.Columns[c].Name)
 			o.raw(":")
 			o.cell(t.Columns[c], cell)
+		}
+	}
+	if r := recordOf(t, row); r != nil && r.Payload.NumWrites > 0 {
+		o.key("writes").raw(string(walrows.AppendWrites(nil, &r.Payload)))
+		if n := walrows.NumOmitted(&r.Payload); n > 0 {
+			o.key("more_writes").int(int64(n))
 		}
 	}
 	o.close('}')

@@ -5,7 +5,10 @@ import (
 	"strconv"
 	"strings"
 
+	"conclave/engine/view"
+	"conclave/internal/explain/recordtext"
 	"conclave/internal/protocol/timestamp"
+	"conclave/internal/sessionapi/walrows"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -27,7 +30,11 @@ func (t *Text) appendTable(dst []byte, tab *result.Table) []byte {
 		texts, widths = append(texts, col.Name), append(widths, phrase.Width(col.Name))
 	}
 	for _, row := range tab.Rows {
+		record := recordOf(tab, row)
 		for c, cell := range row {
+			if record != nil && tab.Columns[c].Name == "detail" {
+				cell.S = recordtext.WithWholeKeys(cell.S, &record.Payload)
+			}
 			text := cellText(tab.Columns[c], cell)
 			texts, widths[c] = append(texts, text), max(widths[c], min(phrase.Width(text), maxColumnWidth))
 		}
@@ -40,6 +47,15 @@ func (t *Text) appendTable(dst []byte, tab *result.Table) []byte {
 		dst, texts = t.appendRow(dst, plain, tab.Columns, texts[:len(row)], widths), texts[len(row):]
 	}
 	return dst
+}
+
+// recordOf returns the log record that a row of WAL describes, and nil for any other row.
+func recordOf(tab *result.Table, row []result.Cell) *view.Record {
+	const nodeColumn, lsnColumn = 0, 1
+	if !walrows.HasRecords(tab) || len(row) <= lsnColumn {
+		return nil
+	}
+	return walrows.Find(tab, row[nodeColumn].S, uint64(row[lsnColumn].N))
 }
 
 // widenColumns widens each column to its longest cell with which the table still fits the screen.

@@ -39,6 +39,7 @@ type Payload struct {
 	// Version is its commit timestamp, and Snapshot the older one against which Key was checked.
 	// Under wait-die and wound-wait, Other is the older transaction. In the wait event of a
 	// shared request that no holder excludes, Other has the exclusive request ahead of it.
+	// In a SPLIT record, Key is the first key of the new range.
 	Key     string
 	Other   uint64
 	Version uint64

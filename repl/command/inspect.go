@@ -7,6 +7,8 @@ import (
 	"fmt"
 
 	"conclave/engine"
+	"conclave/internal/explain/recordtext"
+	"conclave/internal/sessionapi/walrows"
 	"conclave/internal/text/phrase"
 	"conclave/repl"
 	"conclave/repl/lang"
@@ -109,6 +111,24 @@ type recordReport struct {
 	Synced bool     `json:"synced"`
 	Forced bool     `json:"forced"`
 	Detail userData `json:"detail,omitempty"`
+
+	Writes     json.RawMessage `json:"writes,omitempty"`
+	MoreWrites int             `json:"more_writes,omitempty"` // the number that Writes omits
+
+	printedDetail string // Detail with whole keys
+}
+
+func newRecordReport(rec *engine.RecordView, offset int64) recordReport {
+	r := recordReport{
+		Offset: offset, LSN: rec.LSN, Range: rec.Range, Type: rec.Type, Txn: phrase.Txn(rec.Txn),
+		Synced: rec.Synced, Forced: rec.Forced, Detail: userData(rec.Detail),
+		MoreWrites:    walrows.NumOmitted(&rec.Payload),
+		printedDetail: recordtext.WithWholeKeys(rec.Detail, &rec.Payload),
+	}
+	if rec.Payload.NumWrites > 0 {
+		r.Writes = walrows.AppendWrites(nil, &rec.Payload)
+	}
+	return r
 }
 
 // userData is a string that may contain any byte. It is encoded like the keys and values in the
@@ -136,11 +156,8 @@ func newDirReport(path string, dir *engine.DirView, manifestErr error) *dirRepor
 			Node: v.Node, File: v.File, Bytes: v.Bytes, TornTail: v.TornTail, Damaged: v.Damage != nil,
 			CheckpointLSN: v.CheckpointLSN, CheckpointBytes: v.CheckpointBytes, Records: []recordReport{},
 		}
-		for i, rec := range v.Records {
-			log.Records = append(log.Records, recordReport{
-				v.Offsets[i], rec.LSN, rec.Range, rec.Type, phrase.Txn(rec.Txn), rec.Synced,
-				rec.Forced, userData(rec.Detail),
-			})
+		for i := range v.Records {
+			log.Records = append(log.Records, newRecordReport(&v.Records[i], v.Offsets[i]))
 		}
 		r.Logs = append(r.Logs, log)
 		if log.Damaged {
@@ -189,7 +206,7 @@ func (log *logReport) appendText(b []byte) []byte {
 			offset = v.Offset
 		}
 		records.Add(offset, v.LSN, orAbsent(v.Range), v.Type, orAbsent(v.Txn), v.Synced, v.Forced,
-			orAbsent(string(v.Detail)))
+			orAbsent(v.printedDetail))
 	}
 	if len(log.Records) > 0 {
 		b = appendTable(b, records)

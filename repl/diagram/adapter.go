@@ -32,6 +32,7 @@ type itemFacts struct {
 	effect     sequence.Effect
 	isUnforced bool // it is a synced record for which nothing has waited
 	isRepeats  bool // it counts repeated messages
+	hasLongKey bool // some of its labels differ only in the width of their keys
 }
 
 // itemOf returns the item of an event, without its columns.
@@ -40,7 +41,12 @@ func itemOf(e *sequence.Event) Item {
 		Kind: kinds[e.Kind], Labels: e.Labels, Tone: e.Effect.Tone(),
 		Subject: e.Subject, Type: e.Type, Status: e.Status, Cause: e.Cause,
 		origin: Origin{e.Origin, e.EndSeq},
-		traced: itemFacts{e.Effect, e.Kind == sequence.Synced && e.IsUnforced, e.Kind == sequence.RepeatCount},
+		traced: itemFacts{
+			effect:     e.Effect,
+			isUnforced: e.Kind == sequence.Synced && e.IsUnforced,
+			isRepeats:  e.Kind == sequence.RepeatCount,
+			hasLongKey: e.HasLongKey,
+		},
 	}
 }
 
@@ -48,7 +54,11 @@ func (i *Item) facts() itemFacts {
 	if i.origin.Seq != 0 {
 		return i.traced
 	}
-	return itemFacts{sequence.EffectOfTone(i.Tone), i.Kind == Synced && i.Tone == Dim, i.Kind == Again && i.Tone == Dim}
+	return itemFacts{
+		effect:     sequence.EffectOfTone(i.Tone),
+		isUnforced: i.Kind == Synced && i.Tone == Dim,
+		isRepeats:  i.Kind == Again && i.Tone == Dim,
+	}
 }
 
 // event returns the event of an item in a row with the given time. Its nodes are the numbers of the columns.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"conclave/internal/draw/svg"
+	"conclave/internal/text/keyfit"
 )
 
 // Dimensions of an SVG diagram, in pixels unless noted.
@@ -62,6 +63,15 @@ func (p *painter) label(item *Item) string {
 	label, limit := []rune(item.Labels[0]), maxLabelRunes
 	if isSentence(item.Kind) {
 		limit = maxSentenceRunes
+	}
+	// A cut at the end of the label could remove the place at which two keys differ.
+	if item.facts().hasLongKey {
+		limit += keyfit.Width
+		for _, narrower := range item.Labels[1:] {
+			if len(label) > limit {
+				label = []rune(narrower)
+			}
+		}
 	}
 	if len(label) > limit {
 		label = append(label[:limit-1:limit-1], '…')

@@ -88,7 +88,7 @@ func (e *explanation) explainLeaseWait(g *engine.GroupView) bool {
 // only then.
 func (e *explanation) suggestForPercolator(t *txntrace.Txn, p *txntrace.Participant) {
 	lock := e.percolatorLock(t, p)
-	key := quoteKey(lock.Key)
+	key := e.quoteKey(lock.Key)
 	a := e.adviceFor([]*txntrace.Participant{p, t.Anchor}, e.Cluster.LiveNodes()...) // the request may come from any node
 	hasWaiter := slices.ContainsFunc(e.Cluster.Waits(), func(w engine.WaitView) bool {
 		return w.Node == p.Node && len(w.Holders) > 0 && w.Holders[0].Txn == t.ID
@@ -119,7 +119,7 @@ func (e *explanation) suggestForPercolator(t *txntrace.Txn, p *txntrace.Particip
 		}
 	}
 	if e.client != "" && lock.PrimaryKey != "" {
-		e.addf("The waiting request can clean up once it finds the primary lock, on %s, decided or expired.", quoteKey(lock.PrimaryKey))
+		e.addf("The waiting request can clean up once it finds the primary lock, on %s, decided or expired.", e.quoteKey(lock.PrimaryKey))
 	}
 	e.advise(t, a)
 }

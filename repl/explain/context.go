@@ -32,7 +32,7 @@ func (e *explanation) explainFormerHolder(t *txntrace.Txn) {
 // explainOlderRival applies to a victim of wait-die whose rival is still open, and to one of several victims of a wound.
 func (e *explanation) explainOlderRival(t *txntrace.Txn) {
 	if death := t.LastOfKind(txntrace.Now, engine.TraceDied); death != nil && e.modelOf(death.Payload.Other).Ending.State == txntrace.Open {
-		e.addf("%s must end first, or a retry dies at %s again.", e.name(death.Payload.Other), quoteKey(death.Key()))
+		e.addf("%s must end first, or a retry dies at %s again.", e.name(death.Payload.Other), e.quoteKey(death.Key()))
 	}
 	wound := t.LastOfKind(txntrace.Now, engine.TraceWounded)
 	if wound == nil {
@@ -57,7 +57,7 @@ func (e *explanation) explainEarlierAttempt(t *txntrace.Txn) {
 			continue
 		}
 		if answer := earlier.Coordinator.LastAnswer; answer != nil && answer.ReplyType() == view.ReplyUnknown {
-			e.addParagraph("An earlier write of " + quoteKey(write.Key()) + " got OUTCOME_UNKNOWN. " + e.accountOf(id).Summary)
+			e.addParagraph("An earlier write of " + e.quoteKey(write.Key()) + " got OUTCOME_UNKNOWN. " + e.accountOf(id).Summary)
 		}
 		return
 	}

@@ -13,7 +13,7 @@ import (
 	"conclave/internal/explain/why"
 	"conclave/internal/protocol/repair"
 	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/text/phrase"
+	"conclave/internal/text/keyfit"
 	"conclave/repl/lang"
 )
 
@@ -108,6 +108,7 @@ type Statement struct {
 func Wait(on engine.Wait) string { return describeWait(on, nil) }
 
 func describeWait(on engine.Wait, names txnname.Namer) string {
+	key := keyfit.Alone(lang.Quote(on.Key))
 	switch {
 	case on.Reason == view.WaitStep:
 		return "for STEP or RUN"
@@ -124,18 +125,25 @@ func describeWait(on engine.Wait, names txnname.Namer) string {
 	case on.Key == "":
 		return "for " + names.Short(on.Txn)
 	case on.Txn == 0:
-		return "for " + quoteKey(on.Key)
+		return "for " + key
 	case on.Reason == view.WaitTTL:
-		return fmt.Sprintf("for %s: %s is undecided, and its lock has not expired", quoteKey(on.Key),
+		return fmt.Sprintf("for %s: %s is undecided, and its lock has not expired", key,
 			names.Short(on.Txn))
 	case on.Reason == view.WaitInDoubt:
-		return fmt.Sprintf("for %s: %s is in doubt", quoteKey(on.Key), names.Short(on.Txn))
+		return fmt.Sprintf("for %s: %s is in doubt", key, names.Short(on.Txn))
 	}
-	return fmt.Sprintf("for %s: %s holds it", quoteKey(on.Key), names.Short(on.Txn))
+	return fmt.Sprintf("for %s: %s holds it", key, names.Short(on.Txn))
 }
 
-// quoteKey formats a key for use in a sentence.
-func quoteKey(k string) string { return phrase.Cut(lang.Quote(k), 60) }
+// quoteKey formats a key for use in a sentence. A key that has to be cut is told from all others of
+// the trace.
+func (e *explanation) quoteKey(key string) string {
+	if e.keys == nil {
+		quote := func(key string) string { return lang.Quote(key) }
+		e.keys = keyfit.Lazy(func() []string { return txntrace.KeysOf(e.Cluster.Trace(0), quote) })
+	}
+	return e.keys.Fit(lang.Quote(key), keyfit.Width)
+}
 
 // Explanation is the result of WHY.
 type Explanation struct {
@@ -157,6 +165,7 @@ type explanation struct {
 	separator string // precedes the next sentence
 	account   *why.Account
 	models    map[uint64]*txntrace.Txn // caches modelOf
+	keys      *keyfit.Set              // see quoteKey
 }
 
 func (e *explanation) addf(format string, args ...any) {

@@ -182,7 +182,7 @@ func (e *explanation) explainUndecided(d *engine.InDoubtView) {
 		e.addf("%s is undecided: its coordinator %s is waiting for the vote of %s.", e.name(d.Txn),
 			d.Coordinator, phrase.And(progress.Missing))
 		if wait := e.findWait(d.Txn); wait != nil {
-			e.addf("There its PREPARE waits for %s, %s.", quoteKey(wait.Key), e.describeHolder(wait))
+			e.addf("There its PREPARE waits for %s, %s.", e.quoteKey(wait.Key), e.describeHolder(wait))
 			e.explainHolderOpen(wait)
 			return
 		}

@@ -15,7 +15,7 @@ func (e *explanation) explainPreparedByName(txn uint64) bool {
 	if !is || (d != nil && d.Verdict == view.DecisionCommit) {
 		return false
 	}
-	name, ago := quoteKey(p.Name), ""
+	name, ago := e.quoteKey(p.Name), ""
 	if now := e.Cluster.Now(); d != nil && d.Since >= 0 && now-d.Since >= int64(time.Second) {
 		ago = ", " + time.Duration(now-d.Since).Round(time.Second).String() + " ago"
 	}

@@ -63,7 +63,7 @@ func (e *explanation) explainOtherBlockers(wait *engine.WaitView) {
 	}
 	if others := holders[1:]; len(others) > 0 {
 		e.addf("%s must end too, because %s %s as well.", e.listTxns(others),
-			phrase.Form(len(others), "it holds", "they hold"), quoteKey(wait.Key))
+			phrase.Form(len(others), "it holds", "they hold"), e.quoteKey(wait.Key))
 	}
 	var ahead []uint64
 	for _, other := range e.queuedAhead(wait) {

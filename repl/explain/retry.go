@@ -34,7 +34,7 @@ func (e *explanation) summarizeRetry(a *why.Account, first *txntrace.Txn) {
 	}
 	fate := "aborted"
 	if wait := first.Coordinator.Wait; wait != nil {
-		fate = "waited for " + quoteKey(wait.Key()) + ", and then aborted"
+		fate = "waited for " + e.quoteKey(wait.Key()) + ", and then aborted"
 	}
 	a.Summary = fmt.Sprintf("%s committed as a retry: its first attempt, %s, %s.", e.txnWithOwner(a.Txn),
 		e.name(first.ID), fate)

@@ -41,7 +41,7 @@ func (w *World) ExplainStatement(c Client) Explanation {
 			e.Inquiry)
 		e.explainRanges(c.On.Txn)
 	default:
-		e.addf("%s waits on %s for %s, %s.", who, wait.Node, quoteKey(wait.Key), e.describeHolder(wait))
+		e.addf("%s waits on %s for %s, %s.", who, wait.Node, e.quoteKey(wait.Key), e.describeHolder(wait))
 		if wait.Behind != 0 {
 			e.addf("It could share the lock, but %s is ahead of it in the queue for an exclusive lock. "+
 				"Without a higher priority, a reader does not overtake a waiting writer, which could otherwise starve.",
@@ -139,7 +139,7 @@ func (e *explanation) explainHolder(wait *engine.WaitView) {
 		}
 	case e.explainDisconnected(holder.Txn):
 	case holderWait != nil:
-		e.addf("%s is also waiting, on %s for %s, %s.", name, holderWait.Node, quoteKey(holderWait.Key),
+		e.addf("%s is also waiting, on %s for %s, %s.", name, holderWait.Node, e.quoteKey(holderWait.Key),
 			e.describeHolder(holderWait))
 		next := holderWait.Holders[0]
 		if e.modelOf(next.Txn).Ending.State == txntrace.Open && !e.explainDisconnected(next.Txn) {

@@ -106,7 +106,7 @@ func (e *explanation) suggestRetry(t *txntrace.Txn) {
 // suggestRecovery says what would settle a transaction for which no running node acts.
 func (e *explanation) suggestRecovery(t *txntrace.Txn) {
 	if wait := e.findWait(t.ID); wait != nil {
-		e.addf("Its request waits on %s for %s, %s.", wait.Node, quoteKey(wait.Key), e.describeHolder(wait))
+		e.addf("Its request waits on %s for %s, %s.", wait.Node, e.quoteKey(wait.Key), e.describeHolder(wait))
 		e.explainHolderOpen(wait)
 		return
 	}
@@ -234,7 +234,7 @@ func (e *explanation) suggestRelease(txn uint64) bool {
 		return false
 	}
 	e.addf("COMMIT or ROLLBACK in %s releases %s. Then repeat the statement in session %s.", phrase.And(sessions),
-		quoteKey(c.Wait.Key()), e.Owner(txn))
+		e.quoteKey(c.Wait.Key()), e.Owner(txn))
 	return true
 }
 
@@ -251,9 +251,9 @@ func (e *explanation) describeLocks(txn uint64) (held, waiting string) {
 	if len(locks) == 0 {
 		return "", ""
 	}
-	held = quoteKey(locks[0].Key) + " on " + locks[0].Node
+	held = e.quoteKey(locks[0].Key) + " on " + locks[0].Node
 	if len(locks) == 2 {
-		held += " and " + quoteKey(locks[1].Key) + " on " + locks[1].Node
+		held += " and " + e.quoteKey(locks[1].Key) + " on " + locks[1].Node
 	} else if len(locks) > 2 {
 		held += " and " + phrase.Count(len(locks)-1, "more key")
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"conclave/internal/sessionapi/walrows"
 	"conclave/repl/lang"
 )
 
@@ -13,7 +14,13 @@ import (
 type Table struct {
 	Columns []Column
 	Rows    [][]Cell // each row has one cell per column
+
+	//lint:ignore U1000 Package walrows reaches it through the interface Table.
+	logRecords
 }
+
+// logRecords holds the records that the rows of WAL describe.
+type logRecords = walrows.Attachment
 
 // Column is a column of a Table.
 type Column struct {

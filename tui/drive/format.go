@@ -4,12 +4,16 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"unicode/utf8"
 
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/explain/recordtext"
 	"conclave/internal/explain/sequence"
 	"conclave/internal/protocol/timestamp"
+	"conclave/internal/text/keyfit"
+	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/repl/explain"
@@ -23,7 +27,8 @@ import (
 // words after a statement's arrow, as in "COMMIT → committed @7". Its detail follows if there is
 // room.
 
-// maxTextLen limits a key, value or result in a scene, in runes. No panel shows more.
+// maxTextLen limits a value or a result in a scene, in runes. Keys are whole, because the screen
+// identifies them by their text.
 const maxTextLen = 60
 
 // maxDetailLen limits an explanation, which may take several rows, and maxErrorLen one that
@@ -57,12 +62,37 @@ func firstRunes(s string, n int) string {
 	return s
 }
 
-// formatData formats a key or value as a literal of the language. It quotes NIL, which would mean
-// no value.
-func formatData(s string) string { return formatDataTo(s, maxTextLen) }
+// sanitizeSentence is like sanitizeTo for a statement or a sentence, whose keys must stay whole. A
+// word that may be a long key is never cut, and counts only as much as the screen may leave of it.
+func sanitizeSentence(s string, n int) string {
+	const maxLongWords, cellsOfLongWord = 16, 12
+	// The quotes and the signs around a key have a few bytes.
+	const maxLongWordLen = kvtext.MaxKey + keyfit.MaxShort
+	if len(s) <= n {
+		return sanitizeTo(kvtext.Requote(s), n)
+	}
+	s = kvtext.Requote(firstRunes(s, n+1+maxLongWords*maxLongWordLen))
+	limit, length, numLongWords := n, 0, 0
+	for word := range kvtext.Words(s) {
+		if length >= limit || numLongWords == maxLongWords {
+			break
+		}
+		wordLen := utf8.RuneCountInString(word)
+		length += wordLen + len(" ")
+		if wordLen > keyfit.MaxShort && len(word) <= maxLongWordLen {
+			numLongWords++
+			limit = max(limit+wordLen-cellsOfLongWord, length+1)
+		}
+	}
+	return sanitizeTo(s, limit)
+}
 
+// formatData formats a whole key or value. It quotes NIL, which would mean no value.
+func formatData(s string) string { return kvtext.Readable(lang.Quote(s, "NIL")) }
+
+// formatDataTo formats a value in at most n runes.
 func formatDataTo(s string, n int) string {
-	return sanitizeTo(lang.Quote(firstRunes(s, n+1), "NIL"), n)
+	return sanitizeTo(formatData(firstRunes(s, n+1)), n)
 }
 
 // Answer summarises a result in a few words.
@@ -137,13 +167,13 @@ func describeResult(r *session.Result) (text string, status detail.Status) {
 		// The value is the number of affected rows, and the summary has the words that follow it.
 		return r.Value.S + " " + summary[0], detail.Neutral
 	case isSQL(r) && r.Rows != nil && len(r.Rows.Rows) == 1:
-		return sanitize(r.Selected(1)), detail.Neutral
+		return sanitize(kvtext.Requote(r.Selected(1))), detail.Neutral
 	case r.HasValue && r.Value.Null:
 		return "NIL", detail.Neutral
 	case r.HasValue:
-		return formatData(r.Value.S), detail.Neutral
+		return formatDataTo(r.Value.S, maxTextLen), detail.Neutral
 	case r.Pairs != nil:
-		return sanitize(formatPairs(r.Pairs)), detail.Neutral
+		return sanitizeTo(formatPairs(r.Pairs), limitOfPairs(r.Pairs)), detail.Neutral
 	case r.Outcome == view.OutcomeCommitted && r.CommitTS != 0:
 		// A commit without writes has no timestamp.
 		return "committed " + timestamp.Format(r.CommitTS), detail.Succeeded
@@ -188,15 +218,15 @@ func answerDetail(r *session.Result) string {
 		// The picture or the answer already says what the statement did.
 		return ""
 	case r.Error != nil:
-		return sanitizeTo(r.Error.Message, maxErrorLen)
+		return sanitizeSentence(r.Error.Message, maxErrorLen)
 	case r.Begun != nil:
 		return r.Begun.Node + " coordinates"
 	case isSQL(r) && hasCommitted:
-		return sanitizeTo(r.Became.String(), maxDetailLen) + ", in " + phrase.Phases(phases)
+		return sanitizeSentence(r.Became.String(), maxDetailLen) + ", in " + phrase.Phases(phases)
 	case isSQL(r):
-		return sanitizeTo(r.Became.String(), maxDetailLen)
+		return sanitizeSentence(r.Became.String(), maxDetailLen)
 	case len(summary) > 0 && !answerIsCommit:
-		return sanitizeTo(summary[0], maxDetailLen)
+		return sanitizeSentence(summary[0], maxDetailLen)
 	case !answerIsCommit || isA[lang.Status](r.Stmt):
 		// STATUS only reports an earlier commit.
 		return ""
@@ -223,14 +253,25 @@ var outcomeStatus = map[string]detail.Status{
 	view.OutcomeInDoubt: detail.Unresolved, view.OutcomeUnknown: detail.Unresolved,
 }
 
-// formatPairs lists keys with their values. The text is cut to maxTextLen runes later, so it needs
-// no more pairs.
+// formatPairs lists keys with their values. The text is cut at limitOfPairs later, so it needs no
+// more pairs.
 func formatPairs(list []session.Pair) string {
 	var pairs []string
 	for _, p := range firstN(list, maxTextLen) {
-		pairs = append(pairs, formatData(p.Key)+"="+formatData(p.Value))
+		pairs = append(pairs, formatData(p.Key)+"="+formatDataTo(p.Value, maxTextLen))
 	}
 	return cmp.Or(strings.Join(pairs, " "), "EMPTY")
+}
+
+// limitOfPairs returns the length at which a list of pairs is cut. A long key before that place stays
+// whole, and counts only as a short one.
+func limitOfPairs(list []session.Pair) int {
+	limit, length := maxTextLen, 0
+	for i := 0; i < len(list) && length < limit; i++ {
+		limit += max(utf8.RuneCountInString(formatData(list[i].Key))-keyfit.MaxShort, 0)
+		length += utf8.RuneCountInString(formatPairs(list[i:i+1]) + " ")
+	}
+	return limit
 }
 
 // formatWait describes what a statement is waiting for.
@@ -242,6 +283,10 @@ func formatWait(on *result.WaitsFor, name func(uint64) string) string {
 		return "at a breakpoint"
 	}
 	text := explain.Wait(*on)
+	// The sentence has cut a long key.
+	if key := lang.Quote(on.Key); on.Key != "" {
+		text = strings.Replace(text, "for "+keyfit.Alone(key), "for "+formatData(on.Key), 1)
+	}
 	// These waits get a shorter wording, because the answer column is narrow.
 	switch {
 	case on.Reason == view.WaitRetry:
@@ -258,14 +303,19 @@ func formatWait(on *result.WaitsFor, name func(uint64) string) string {
 func formatEvent(v *engine.TraceView) string {
 	if v.EventKind() == engine.TraceAppend && v.EntryIndex() != 0 {
 		// The record is a Raft entry, which is not committed yet.
-		return sanitize(fmt.Sprintf("appends %s #%d: %s", v.Range, v.EntryIndex(), v.Raft))
+		action := recordtext.WithWholeKeys(v.Raft, &v.Payload)
+		return sanitizeSentence(fmt.Sprintf("appends %s #%d: %s", v.Range, v.EntryIndex(), action), maxTextLen)
 	}
 	label := ""
 	if isOfMessage := v.Message != 0; isOfMessage {
 		// The first label is the fullest.
 		label = sequence.ShortLabels(v, phrase.Txn)[0]
 	}
-	return sanitize(explain.Short(v, label))
+	text := explain.Short(v, label)
+	if v.EventKind() == engine.TraceAppend {
+		text = recordtext.WithWholeKeys(text, &v.Payload)
+	}
+	return sanitizeSentence(text, maxTextLen)
 }
 
 // formatSpan describes the keys from from up to, but not including, to: "keys j to r", or for short
@@ -300,5 +350,5 @@ func formatValue(value string, n int) string {
 	if !detail.IsRow(value) {
 		return formatDataTo(value, n)
 	}
-	return sanitizeTo(detail.FirstColumns(value, n), n)
+	return sanitizeTo(kvtext.Requote(detail.FirstColumns(value, n)), n)
 }

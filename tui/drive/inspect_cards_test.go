@@ -63,6 +63,9 @@ func (k *cardInspection) equal(what string, got, want any) {
 	k.inspection.equal(k.node.Node+": "+what, got, want)
 }
 
+// isOfOverlay reports whether k checks an overlay, whose records have all their writes with whole values.
+func (k *cardInspection) isOfOverlay() bool { return k.got.Name == "" }
+
 func (k *cardInspection) serves(key string) bool { return k.rangeOf(key).Node == k.node.Node }
 
 // leads reports whether the node has a range or, with replicas, is its latest leader and still acts as one.
@@ -401,6 +404,9 @@ func (k *cardInspection) checkLog() {
 func (k *cardInspection) wantRecord(r engine.RecordView) scene.Record {
 	p := r.Payload
 	shown := recordtext.Shown(view.Items(p.Writes), p.NumWrites)
+	if k.isOfOverlay() {
+		shown = view.Items(p.Writes)
+	}
 	writes := mapped(shown, func(w view.Write) view.Write {
 		w.Value = cmp.Or(onlyIf(strings.HasPrefix(w.Key, "saga/"), "…"), w.Value, `""`)
 		return w
@@ -414,6 +420,16 @@ func (k *cardInspection) wantRecord(r engine.RecordView) scene.Record {
 	}))
 	ranges := recordtext.List(names, len(names), func(name string) string { return name })
 	ranges = onlyIf(ranges != "" && k.c.Replicas() > 1, "for ") + ranges
+	texts := mapped(writes, recordtext.Write)
+	for i, w := range writes {
+		if k.isOfOverlay() && !w.Deleted {
+			texts[i] = w.Key + "=" + w.Value
+		}
+	}
+	if k.isOfOverlay() {
+		p.NumWrites = 0
+		data = joined("; ", strings.Join(texts, ", "), recordtext.Data(&p))
+	}
 	text := data
 	if r.Type != view.RecordPrepared {
 		text = joined(" ", data, cmp.Or(
@@ -438,10 +454,10 @@ func (k *cardInspection) wantRecord(r engine.RecordView) scene.Record {
 		Type:      cmp.Or(onlyIf(isEntry, "ENTRY"), typeName),
 		Txn:       r.Txn,
 		TxnName:   k.name(r.Txn),
-		Detail:    cut(text, maxTextLen),
+		Detail:    text,
 		Synced:    r.Synced,
 		Unforced:  !r.Forced,
-		Writes:    view.ListOf(mapped(writes, recordtext.Write)...),
-		NumWrites: p.NumWrites,
+		Writes:    view.ListOf(texts...),
+		NumWrites: r.Payload.NumWrites,
 	}
 }

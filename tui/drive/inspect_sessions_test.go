@@ -192,8 +192,12 @@ func (in *inspection) wantSession(c session.ClientView) scene.Session {
 	if len(c.Waits) == 0 {
 		if c.Last != nil {
 			row.Statement = cut(c.Last.Statement, maxTextLen)
-			row.Answer, row.Tone = Answer(c.Last)
-			row.More = answerDetail(c.Last)
+			last := in.d.withTxnNames(c.Last)
+			row.Answer, row.Tone = Answer(last)
+			row.More = answerDetail(last)
+			if last.Begun != nil {
+				row.Answer = in.name(idOf(last.Txn)) + " began"
+			}
 		}
 		if c.Failed && row.Answer == "ok" {
 			row.Answer, row.Tone = in.name(idOf(c.Txn))+" has failed", diagram.Bad

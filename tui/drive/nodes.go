@@ -202,7 +202,7 @@ func (b *sceneBuilder) key(v *engine.KeyView, summary *nodeSummary) scene.Key {
 	for _, ver := range v.Versions {
 		// A version that is installed, but not synced yet, is still shown as an intent.
 		if hasUndurableCommit(summary, ver.Txn) {
-			value := formatStored(v.Key, ver.Value, maxDetailLen)
+			value := b.formatVersion(v.Key, ver.Value)
 			k.Intent = &scene.Intent{
 				Txn:     ver.Txn,
 				TxnName: b.name(ver.Txn),
@@ -212,7 +212,7 @@ func (b *sceneBuilder) key(v *engine.KeyView, summary *nodeSummary) scene.Key {
 			continue
 		}
 		k.Versions = append(k.Versions, scene.Version{
-			Value:   formatStored(v.Key, ver.Value, maxDetailLen),
+			Value:   b.formatVersion(v.Key, ver.Value),
 			Deleted: ver.Deleted,
 			TS:      ver.CommitTS,
 		})
@@ -226,7 +226,7 @@ func (b *sceneBuilder) key(v *engine.KeyView, summary *nodeSummary) scene.Key {
 			Deleted: v.Deleted,
 			InDoubt: isInDoubt(txn),
 		}
-		k.Intent.Value = formatStored(v.Key, v.Value, maxDetailLen)
+		k.Intent.Value = b.formatVersion(v.Key, v.Value)
 		return k
 	}
 	for _, l := range summary.Locks {

@@ -3,11 +3,13 @@ package drive
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -23,6 +25,8 @@ const (
 	maxKeys       = 500
 	maxEvents     = 5000
 	maxTxns       = 500
+	maxValueLen   = 4000    // runes
+	maxLogText    = 1 << 20 // bytes of all records
 )
 
 // maxRecentRecords is how many of a node's last log records Keys reads. They tell which commits are
@@ -36,7 +40,46 @@ func (d *Driver) Log(node string) (records []scene.Record, before int) {
 		return nil, 0
 	}
 	b := &sceneBuilder{driver: d, c: d.sess.Cluster(), ranges: d.sess.Cluster().RangeViews()}
-	return b.records(summary.Log), int(summary.LogBefore)
+	first := firstWithinTextLimit(summary.Log)
+	return b.records(summary.Log[first:]), int(summary.LogBefore) + first
+}
+
+// firstWithinTextLimit returns the index from which the writes of a log have at most maxLogText
+// bytes. Each frame wraps them.
+func firstWithinTextLimit(log []engine.RecordView) int {
+	size := 0
+	for i := range slices.Backward(log) {
+		for _, w := range view.Items(log[i].Payload.Writes) {
+			size += len(w.Key) + min(len(w.Value), maxValueLen)
+		}
+		if size > maxLogText {
+			return i + 1
+		}
+	}
+	return 0
+}
+
+// isForOverlay reports whether b builds the content of an overlay, which has no subject.
+func (b *sceneBuilder) isForOverlay() bool { return b.subject == nil }
+
+// formatVersion formats a value of a key, for a card or for an overlay.
+func (b *sceneBuilder) formatVersion(key, value string) string {
+	if !b.isForOverlay() {
+		return formatStored(key, value, maxDetailLen)
+	}
+	head, note := limitValue(value)
+	// Escapes lengthen the text, which must not be cut again.
+	const maxEscapeLen = len(`\u0000`)
+	return formatStored(key, head, maxEscapeLen*(maxValueLen+1)) + note
+}
+
+// limitValue returns as much of a value as an overlay shows, and the words that follow a cut.
+func limitValue(value string) (head, note string) {
+	head = firstRunes(value, maxValueLen)
+	if len(head) < len(value) {
+		note = fmt.Sprintf("… (cut at %s characters)", phrase.Number(maxValueLen))
+	}
+	return head, note
 }
 
 // Keys returns a node's keys with their versions, and the number of keys omitted.
@@ -91,7 +134,7 @@ func (d *Driver) Message(id uint64) []string {
 		arrival := time.Duration(v.At)
 		return []string{
 			// Raft has the arguments of a Raft message, and Text the content of any other.
-			sanitize(cmp.Or(v.Raft, v.Text)),
+			sanitizeSentence(cmp.Or(v.Raft, v.Text), maxTextLen),
 			fmt.Sprintf("%s from %s to %s, arriving at %v", shortest, v.From, v.To, arrival),
 		}
 	}

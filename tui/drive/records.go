@@ -12,6 +12,8 @@ import (
 	"conclave/internal/protocol"
 	"conclave/internal/protocol/keyspan"
 	"conclave/internal/protocol/timestamp"
+	"conclave/internal/text/keyfit"
+	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/tui/internal/detail"
@@ -77,21 +79,22 @@ func (b *sceneBuilder) record(v *engine.RecordView) scene.Record {
 	}
 	// Percolator says PREWRITE for PREPARED.
 	r.Type = recordtext.TypeName(r.Type, protocol.ID(p.Protocol))
-	// Of the record's NumWrites writes, a card lists only the first few, and counts the rest.
-	writes := recordtext.Shown(view.Items(p.Writes), p.NumWrites)
-	texts := make([]string, len(writes))
-	for i, w := range writes {
-		writes[i] = b.loggedWrite(w, v.Txn)
-		if describeSaga(w.Key, w.Value) != "" {
-			// The value is a saga's record, which the card's list of keys decodes.
-			writes[i].Value = "…"
-		}
-		texts[i] = sanitize(recordtext.Write(writes[i]))
+	var texts []string
+	for _, w := range b.listedWrites(&p) {
+		texts = append(texts, b.describeWrite(w, v.Txn))
 	}
 	r.Writes = view.ListOf(texts...)
-	p.Writes = view.ListOf(writes...)
-
-	writesAndReads := recordtext.Data(&p)
+	if more := p.NumWrites - len(texts); more > 0 {
+		texts = append(texts, fmt.Sprintf("… %d more", more))
+	}
+	writesAndReads := strings.Join(texts, ", ")
+	if p.NumReads > 0 {
+		reads := "read " + recordtext.List(view.Items(p.Reads), p.NumReads, recordtext.Read)
+		if writesAndReads != "" {
+			writesAndReads += "; "
+		}
+		writesAndReads += reads
+	}
 	text := joinWords(writesAndReads, b.describeRest(v))
 	switch {
 	case b.c.Replicas() == 1, v.Range == "":
@@ -109,15 +112,41 @@ func (b *sceneBuilder) record(v *engine.RecordView) scene.Record {
 	default:
 		text = v.Range + describePosition(" ", &p)
 	}
-	r.Detail = sanitize(text)
+	r.Detail = lang.Escape(text)
 	return r
+}
+
+// listedWrites returns the writes of a record that are shown. A card lists only the first few.
+func (b *sceneBuilder) listedWrites(p *view.Payload) []view.Write {
+	if b.isForOverlay() {
+		return view.Items(p.Writes)
+	}
+	return recordtext.Shown(view.Items(p.Writes), p.NumWrites)
+}
+
+// describeWrite formats a write of a record: "bob=3" or "joe deleted".
+func (b *sceneBuilder) describeWrite(w view.Write, txn uint64) string {
+	key := lang.Escape(w.Key)
+	// The screen finds a long key by the text that it has elsewhere.
+	if keyfit.IsLong(w.Key) {
+		key = formatData(w.Key)
+	}
+	switch {
+	case w.Deleted:
+		return key + " deleted"
+	case describeSaga(w.Key, w.Value) != "":
+		// The value is a saga's record, which the card's list of keys decodes.
+		return key + "=…"
+	case b.isForOverlay():
+		head, note := limitValue(w.Value)
+		return key + "=" + lang.Escape(quoteIfAmbiguous(head)) + note
+	}
+	return key + "=" + lang.Escape(recordtext.Shorten(b.loggedWrite(w, txn).Value))
 }
 
 // loggedWrite returns a write as a card's record shows it.
 func (b *sceneBuilder) loggedWrite(w view.Write, txn uint64) view.Write {
-	// The overlay of a whole log has no subject.
-	isSubject := b.subject != nil && txn == b.subject.ID
-	if isSubject || slices.Contains(b.focus.Txns, txn) {
+	if txn == b.subject.ID || slices.Contains(b.focus.Txns, txn) {
 		w = b.abridge(w, txn)
 	}
 	return fitWrite(w)
@@ -126,12 +155,23 @@ func (b *sceneBuilder) loggedWrite(w view.Write, txn uint64) view.Write {
 // fitWrite prepares a write for package recordtext, which would cut an SQL row within a column, and
 // would show nothing for an empty value.
 func fitWrite(w view.Write) view.Write {
-	if w.Value == "" {
-		w.Value = formatData("")
-	} else if isLongRow(w.Value) {
+	if isLongRow(w.Value) {
 		w.Value = detail.FirstColumns(w.Value, phrase.Width(recordtext.Shorten(w.Value)))
 	}
+	w.Value = quoteIfAmbiguous(firstRunes(w.Value, maxTextLen))
 	return w
+}
+
+// quoteIfAmbiguous returns a value as a record shows it, which is as it is stored. Only the empty
+// value is quoted, and so is a value that looks quoted. An SQL row loses its backslashes.
+func quoteIfAmbiguous(value string) string {
+	switch {
+	case value == "", value[0] == '"', value[0] == '\'':
+		return formatData(value)
+	case detail.IsRow(value):
+		return kvtext.Requote(value)
+	}
+	return value
 }
 
 // describeRest describes what a record has apart from its writes, its reads and its place in a Raft
@@ -157,10 +197,10 @@ func (b *sceneBuilder) describeRest(v *engine.RecordView) string {
 		return joinWords(recordtext.Shorten(p.Name), ts, b.describeParticipants(p))
 	case p.From != "":
 		// The record is about a span of keys, as for a split.
-		return keyspan.Describe(recordtext.Shorten(p.From), recordtext.Shorten(p.To))
+		return keyspan.Describe(p.From, p.To)
 	}
 	// Content is the engine's own description.
-	return cmp.Or(v.Content, ts)
+	return cmp.Or(recordtext.WithWholeKeys(v.Content, p), ts)
 }
 
 // withRaftPosition puts the range of a record before text, and its place in the Raft log after it.

@@ -113,13 +113,13 @@ func (b *sceneBuilder) addSagaView(s *scene.Scene) {
 			step.state = "committed"
 		}
 		s.Saga.Steps = append(s.Saga.Steps, scene.SagaStep{
-			Number: i + 1, Key: sanitize(step.key), Node: keyrange.Of(b.ranges, step.key).Node,
-			State: textbookTerm(step.state), Compensation: sanitize(step.compensation),
+			Number: i + 1, Key: formatData(step.key), Node: keyrange.Of(b.ranges, step.key).Node,
+			State: textbookTerm(step.state), Compensation: sanitizeSentence(step.compensation, maxTextLen),
 			Tone: step.status.Tone(),
 		})
 		facts.SagaStatus = append(facts.SagaStatus, step.status)
 		facts.SagaTexts = append(facts.SagaTexts, detail.SagaStepText{
-			Action: sanitize(step.action.String()), Failure: sanitize(step.failure),
+			Action: sanitizeSentence(step.action.String(), maxTextLen), Failure: sanitizeSentence(step.failure, maxTextLen),
 		})
 	}
 }

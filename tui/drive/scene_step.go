@@ -5,6 +5,8 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/internal/explain/recordtext"
+	"conclave/internal/text/keyfit"
 	"conclave/repl/lang"
 	"conclave/tui/internal/detail"
 	"conclave/tui/internal/focus"
@@ -77,6 +79,7 @@ func (b *sceneBuilder) step(s *scene.Scene) detail.Step {
 	for _, key := range b.focus.Keys {
 		step.Focus.Keys = append(step.Focus.Keys, formatData(key))
 	}
+	detail.SetLongKeys(&step, b.longKeys())
 	for _, txn := range b.focus.Txns {
 		if picture := b.diagram(txn); picture != nil {
 			step.Diagrams = append(step.Diagrams, picture)
@@ -107,6 +110,42 @@ func (b *sceneBuilder) step(s *scene.Scene) detail.Step {
 		}
 	}
 	return step
+}
+
+// longKeys returns the long keys that a scene has only within its texts: those of log records, of
+// buffered writes, of scans and of Percolator's locks, and the bounds of ranges.
+func (b *sceneBuilder) longKeys() (keys []string) {
+	add := func(key string) {
+		if keyfit.IsLong(key) {
+			keys = append(keys, formatData(key))
+		}
+	}
+	for i := range b.summaries {
+		summary := &b.summaries[i]
+		for k := range summary.Log {
+			for key := range recordtext.Keys(&summary.Log[k].Payload) {
+				add(key)
+			}
+		}
+		for k := range summary.Parts {
+			add(summary.Parts[k].Key)
+			for _, w := range summary.Parts[k].Unsent {
+				add(w.Key)
+			}
+		}
+	}
+	for _, r := range b.driver.recentResults {
+		for _, pair := range firstN(r.Pairs, maxTextLen) {
+			add(pair.Key)
+		}
+	}
+	for _, l := range b.percolatorLocks {
+		add(l.PrimaryKey)
+	}
+	for _, r := range b.ranges {
+		add(r.From)
+	}
+	return keys
 }
 
 // focusOnLastCommit adds the latest commit to the focus. Once the user has disturbed a script, an

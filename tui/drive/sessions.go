@@ -57,9 +57,8 @@ func (b *sceneBuilder) session(c *session.ClientView) sessionRow {
 	}
 	// DASHBOARD has only opened this screen.
 	if c.Last != nil && !isA[lang.Dashboard](c.Last.Stmt) {
-		s.Statement = sanitize(c.Last.Statement)
-		s.Answer, s.status = answerOf(c.Last)
-		s.More = answerDetail(c.Last)
+		s.Statement = sanitizeSentence(c.Last.Statement, maxTextLen)
+		s.Answer, s.More, s.status = b.summarize(c.Last)
 		// "ok" would mislead, because the transaction has been aborted since.
 		if c.Failed && isPlainSuccess(c.Last) {
 			s.Answer, s.status = b.name(focus.ParseTxn(c.Txn))+" has failed", detail.Failed
@@ -72,7 +71,7 @@ func (b *sceneBuilder) session(c *session.ClientView) sessionRow {
 	}
 	// If the session has several waiting statements, the last one is shown.
 	for _, w := range c.Waits {
-		s.Statement = sanitize(w.Statement)
+		s.Statement = sanitizeSentence(w.Statement, maxTextLen)
 		s.Answer = b.answerOfWait(c.Name, &w.For)
 		s.status = detail.Unresolved
 		s.More = ""
@@ -93,7 +92,7 @@ func (b *sceneBuilder) session(c *session.ClientView) sessionRow {
 		hasLeftLockQueue := w.For.Key != "" && w.For.Txn == 0
 		switch {
 		case request != nil && !isExplained:
-			s.Answer = "waits " + sanitizeTo(waitfor.Describe(request, b.name), maxDetailLen)
+			s.Answer = "waits " + waitfor.DescribeAs(request, formatData(request.Key), b.name)
 		case hasLeftLockQueue:
 			s.Answer = "waits for a reply"
 		case reason == view.WaitStep:

@@ -10,7 +10,10 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/explain/sequence"
+	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
+	"conclave/internal/text/keyfit"
+	"conclave/internal/text/kvtext"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
@@ -155,6 +158,7 @@ func (b *sceneBuilder) accountNotes(txn uint64) []sequence.Event {
 	mentionsOthers := slices.ContainsFunc(a.Steps, mentionsOther)
 	notes := make([]sequence.Event, len(a.Steps))
 	trace := b.model(txn).Trace
+	keys := keyfit.Lazy(func() []string { return txntrace.KeysOf(trace, formatData) })
 	for i, step := range a.Steps {
 		var v *engine.TraceView
 		isOfStep := func(v engine.TraceView) bool {
@@ -178,11 +182,12 @@ func (b *sceneBuilder) accountNotes(txn uint64) []sequence.Event {
 			// The event is a reply to the client, and not a second abort.
 			labels[0] = "reports the failure"
 		case mentionsOthers && isOperation:
-			text := strings.TrimSuffix(step.Text, ".")
+			text := kvtext.Requote(strings.TrimSuffix(step.Text, "."))
 			firstClause, _, _ := strings.Cut(text, ", ")
 			txnName, _, _ := strings.Cut(text, " ")
 			labels = []string{text, firstClause, txnName}
 		}
+		labels, _ = keys.Wordings(labels)
 		notes[i] = sequence.Event{
 			Kind: sequence.Note, Effect: sequence.EffectOf(v), Labels: labels,
 			From: v.Node, Seq: v.Seq, Time: time.Duration(v.Time),

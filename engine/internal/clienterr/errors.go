@@ -14,6 +14,7 @@ import (
 	"conclave/internal/engineapi/autocommit"
 	"conclave/internal/protocol"
 	"conclave/internal/protocol/repair"
+	"conclave/internal/text/keyfit"
 )
 
 // ErrRolledBack is the result of a statement whose transaction was rolled back while it waited.
@@ -363,7 +364,7 @@ func describeStatementFailure(id base.TxnID, reason msg.Reason) *base.Sentence {
 		return base.Sentencef("the value of %s does not meet the condition.", reason.Key)
 	case msg.NoSavepoint:
 		return base.Sentencef("%v has no savepoint %s. SAVEPOINT creates one; names are case-sensitive.",
-			id, quote(reason.Key))
+			id, quote(keyfit.Alone(reason.Key)))
 	case msg.SnapshotTooOld:
 		return base.Sentencef("versions below %v were garbage-collected: cannot read at %v.",
 			reason.TS, reason.ReadTS)
@@ -420,23 +421,24 @@ func (b Builder) describeDeadlock(reason msg.Reason) *base.Sentence {
 // ConditionFailed returns the error for a CPUT that found an unexpected value.
 func (b Builder) ConditionFailed(op *view.Op, reply *txn.Reply) error {
 	actual, expected := "has no value", "but no value was expected"
+	values := keyfit.Of()
+	if reply.Found && op.Old != nil {
+		values = keyfit.Of(reply.Version.Value.Data, *op.Old)
+	}
 	if reply.Found {
-		actual = "is " + quote(reply.Version.Value.Data)
+		actual = "is " + quote(values.Fit(reply.Version.Value.Data, keyfit.Width))
 	}
 	if op.Old != nil {
-		expected = "not " + quote(*op.Old)
+		expected = "not " + quote(values.Fit(*op.Old, keyfit.Width))
 	}
 	e := b.errorf(view.ErrConditionFailed, "%s %s, %s.", op.Key, actual, expected)
 	e.Key, e.Node = op.Key, b.nodeOf(op.Key)
 	return e
 }
 
-// quote formats a value for a message. It truncates a long value, and quotes one that is empty,
-// contains white space or could be mistaken for NIL.
+// quote formats a value for a message. It quotes one that is empty, contains white space or could
+// be mistaken for NIL.
 func quote(value string) string {
-	if cut := fmt.Sprintf("%.60s", value); len(cut) < len(value) {
-		value = cut + "…"
-	}
 	if value == "" || strings.EqualFold(value, "nil") || strings.ContainsAny(value, " \t\n") {
 		return `"` + value + `"`
 	}

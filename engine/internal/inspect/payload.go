@@ -114,6 +114,8 @@ func recordPayload(rec wal.Record) (p view.Payload) {
 		p.Node = nameOf(rec.Vote)
 	case *wal.Members:
 		p.Node = nameOf(rec.To)
+	case *wal.Split:
+		p.Key = rec.At
 	case *wal.AdoptRange:
 		p.From, p.To = rec.Span.Lo, rec.Span.Hi
 	case *wal.Preparing:

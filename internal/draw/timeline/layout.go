@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"conclave/internal/draw/cells"
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
 )
 
@@ -31,11 +32,14 @@ type layout struct {
 	left      int      // where the first column starts
 	x         []int    // of each actor's lifeline
 	textWidth []int    // of each actor's statements
+
+	keys *keyfit.Set
 }
 
 // newLayout lays t out in width cells. A gutter that has edges takes at least minGutter of them.
 func newLayout(t *Timeline, width, minGutter int) *layout {
 	l := &layout{Timeline: t, width: max(width, minWidth), numbers: len(strconv.Itoa(len(t.Rows)))}
+	l.keys = keyfit.Lazy(t.longWords)
 	need := l.naturalWidths()
 	l.routeEdges(minGutter, false)
 	if !l.placeColumns(need) {
@@ -114,9 +118,27 @@ func (l *layout) overlapColumns(need int) {
 func (l *layout) cell(i int) (x int, lines []cells.Line) {
 	r := l.Rows[i]
 	if !l.isDrawn(i) {
-		return l.left + markWidth, r.lines(l.width-l.left-markWidth, l.whole[r])
+		return l.left + markWidth, l.linesOf(r, l.width-l.left-markWidth)
 	}
-	return l.x[r.Actor] + markWidth, r.lines(l.textWidth[r.Actor], l.whole[r])
+	return l.x[r.Actor] + markWidth, l.linesOf(r, l.textWidth[r.Actor])
+}
+
+// linesOf wraps a row to width. A statement that would lose its middle first has its long keys cut,
+// because they may differ only there.
+func (l *layout) linesOf(r Row, width int) []cells.Line {
+	isWhole := l.whole[r]
+	if !isWhole && keyfit.IsLong(r.Text) && len(fill([]string{clean(r.Text)}, width)) > maxTextLines {
+		r.Text = l.keys.FitEach(r.Text, width-len(hangingIndent))
+	}
+	return r.lines(width, isWhole)
+}
+
+// longWords returns the words of the statements that may be long keys.
+func (t *Timeline) longWords() (words []string) {
+	for _, r := range t.Rows {
+		words = slices.AppendSeq(words, keyfit.LongWords(r.Text))
+	}
+	return words
 }
 
 // after returns the state of a lifeline after a row of its actor.

@@ -1,9 +1,11 @@
 // Package recordtext words the content of a log record for the diagrams and the dashboard. WAL and
-// TRACE have their own notation, which scripts compare. Keys and values are not escaped.
+// TRACE have their own notation, which scripts compare. Keys are whole, and
+// neither they nor values are escaped.
 package recordtext
 
 import (
 	"fmt"
+	"iter"
 	"strings"
 
 	"conclave/engine/view"
@@ -13,7 +15,7 @@ import (
 
 const (
 	maxItems = 4  // of a list
-	maxRunes = 24 // of a key or a value
+	maxRunes = 24 // of a value, and of a key in the notation of WAL
 )
 
 // Data describes the writes and the reads of a record: "bob=3, joe deleted; read acct/*".
@@ -23,7 +25,7 @@ func Data(p *view.Payload) string {
 		parts = append(parts, List(view.Items(p.Writes), p.NumWrites, Write))
 	}
 	if p.NumReads > 0 {
-		parts = append(parts, "read "+List(view.Items(p.Reads), p.NumReads, describeRead))
+		parts = append(parts, "read "+List(view.Items(p.Reads), p.NumReads, Read))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -31,16 +33,69 @@ func Data(p *view.Payload) string {
 // Write describes one write: "bob=3" or "joe deleted".
 func Write(w view.Write) string {
 	if w.Deleted {
-		return Shorten(w.Key) + " deleted"
+		return w.Key + " deleted"
 	}
-	return Shorten(w.Key) + "=" + Shorten(w.Value)
+	return w.Key + "=" + Shorten(w.Value)
 }
 
-func describeRead(s view.KeySpan) string {
-	if s.To == s.From+"\x00" {
-		return Shorten(s.From)
+// Read describes one read: "bob" or "acct/*".
+func Read(s view.KeySpan) string {
+	if isOneKey(s) {
+		return s.From
 	}
-	return keyspan.Describe(Shorten(s.From), Shorten(s.To))
+	return keyspan.Describe(s.From, s.To)
+}
+
+func isOneKey(s view.KeySpan) bool { return s.To == s.From+"\x00" }
+
+// Keys yields the keys that a payload names, and the bounds of its spans. Some may be "".
+func Keys(p *view.Payload) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for _, w := range view.Items(p.Writes) {
+			if !yield(w.Key) {
+				return
+			}
+		}
+		yieldBounds := func(s view.KeySpan) bool { return yield(s.From) && (isOneKey(s) || yield(s.To)) }
+		for _, s := range view.Items(p.Reads) {
+			if !yieldBounds(s) {
+				return
+			}
+		}
+		if yield(p.Key) {
+			yieldBounds(view.KeySpan{From: p.From, To: p.To})
+		}
+	}
+}
+
+// WithWholeKeys takes a text that has the detail of a record in the notation of WAL, and restores
+// the keys that this has cut. p is the record's payload.
+func WithWholeKeys(text string, p *view.Payload) string {
+	if !strings.Contains(text, "…") {
+		return text
+	}
+	var b strings.Builder
+	// The text has the items in the order of the payload. A value may look like the next key, so it
+	// is skipped with its own key.
+	restore := func(key, value string) {
+		if before, after, found := strings.Cut(text, Shorten(key)+value); found {
+			b.WriteString(before + key + value)
+			text = after
+		}
+	}
+	for _, w := range Shown(view.Items(p.Writes), p.NumWrites) {
+		restore(w.Key, strings.TrimPrefix(Write(w), w.Key))
+	}
+	for _, s := range Shown(view.Items(p.Reads), p.NumReads) {
+		restore(s.From, "")
+		if !isOneKey(s) {
+			restore(s.To, "")
+		}
+	}
+	restore(p.Key, "")
+	restore(p.From, "")
+	restore(p.To, "")
+	return b.String() + text
 }
 
 // Shown returns the items that List describes. It never leaves only one to be counted.
@@ -63,7 +118,7 @@ func List[T any](items []T, total int, describe func(T) string) string {
 	return strings.Join(texts, ", ")
 }
 
-// Shorten cuts a long key or value, and ends it with an ellipsis.
+// Shorten cuts a long value as WAL does, and ends it with an ellipsis.
 func Shorten(s string) string {
 	var starts []int // of the runes
 	for start := range s {

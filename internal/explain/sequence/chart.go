@@ -11,7 +11,9 @@ import (
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
 	"conclave/internal/protocol"
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
+	"conclave/repl/lang"
 )
 
 // Chart has the events of one transaction, or of one election in a Raft group. It never changes.
@@ -56,6 +58,11 @@ func Of(trace []engine.TraceView, nodes []string, txn uint64, name func(txn uint
 	}
 	if len(c.Events) == 0 {
 		return c
+	}
+	keys := keyfit.Lazy(func() []string { return txntrace.KeysOf(trace, lang.Escape) })
+	for i := range c.Events {
+		e := &c.Events[i]
+		e.Labels, e.HasLongKey = keys.Wordings(e.Labels)
 	}
 	c.Participants = participantNodes(col.model)
 	c.Doubts = col.doubts()

@@ -12,6 +12,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/protocol/timestamp"
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
@@ -35,7 +36,7 @@ func Of(v *engine.TraceView) string {
 		to := timestamp.Reading(v.UncertaintyLimit())
 		return fmt.Sprintf("%s %s: snapshot %s %s limit %s, ● %s @%s", phrase.Txn(v.Txn), verb,
 			timestamp.Millis(from), draw(from, to, timestamp.Reading(v.Timestamp())), timestamp.Millis(to),
-			phrase.Cut(lang.Quote(v.Key()), 24), timestamp.Millis(timestamp.Reading(v.Timestamp())))
+			keyfit.Of().Fit(lang.Quote(v.Key()), keyfit.MaxShort), timestamp.Millis(timestamp.Reading(v.Timestamp())))
 	case engine.TraceCommitWait:
 		return commitWait(v, "waits")
 	}

@@ -9,6 +9,7 @@ import (
 	"conclave/engine"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/sessionapi/txnname"
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
 )
 
@@ -64,6 +65,7 @@ type writer struct {
 	lineage  []*txntrace.Event
 	anomaly  *txntrace.Anomaly // or nil
 	read     string            // see Account.Read
+	keys     *keyfit.Set       // see quote
 	// isInSummary has the events that the first sentence describes. Their steps do not repeat the details.
 	isInSummary map[*txntrace.Event]bool
 }

@@ -38,17 +38,17 @@ func (w *writer) describeAnomaly() string {
 	}
 	if name == anomalyname.NonRepeatableRead {
 		return fmt.Sprintf("is part of a %s, because %s let %s read %s both before and after the write by %s",
-			name, weakLevels[a.Level].name, nameOf(a.Reader), quote(a.Key), nameOf(a.Writer))
+			name, weakLevels[a.Level].name, nameOf(a.Reader), w.quote(a.Key), nameOf(a.Writer))
 	}
-	read := "the read of " + quote(a.Key) + " by " + nameOf(a.Reader) + ", which missed the write"
+	read := "the read of " + w.quote(a.Key) + " by " + nameOf(a.Reader) + ", which missed the write"
 	if a.IsScan {
-		read = "a scan by " + nameOf(a.Reader) + ", which missed the write of " + quote(a.Key)
+		read = "a scan by " + nameOf(a.Reader) + ", which missed the write of " + w.quote(a.Key)
 	}
 	text := fmt.Sprintf("is part of a %s, because %s did not check %s by %s", name, weakLevels[a.Level].name, read, nameOf(a.Writer))
 	for _, edge := range a.Edges {
 		isAntiDependency := edge.Kind == cycles.RW || edge.Kind == cycles.RWRange
 		if isAntiDependency && edge.From == a.Writer && edge.To == a.Reader { // the other half of a skew
-			text += fmt.Sprintf("; %s in turn missed the write of %s by %s", w.namer.Short(a.Writer), quote(edge.Key),
+			text += fmt.Sprintf("; %s in turn missed the write of %s by %s", w.namer.Short(a.Writer), w.quote(edge.Key),
 				w.namer.Short(a.Reader))
 		}
 	}

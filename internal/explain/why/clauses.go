@@ -265,7 +265,7 @@ func (w *writer) otherClause(e *txntrace.Event) *clause {
 func (w *writer) savepointClause(e *txntrace.Event) *clause {
 	var keys []string
 	for _, key := range w.UndoneWrites(e) {
-		keys = append(keys, quote(key))
+		keys = append(keys, w.quote(key))
 	}
 	if keys == nil {
 		return nil

@@ -13,7 +13,7 @@ import (
 // waitClause returns the clause of a request that met a lock.
 func (w *writer) waitClause(e *txntrace.Event) *clause {
 	txn := w.namer.Short(e.Txn)
-	key := quote(e.Key())
+	key := w.quote(e.Key())
 	verb := "had to wait for"
 	switch w.EndOfWait(e) {
 	case txntrace.WaitRefused:
@@ -73,7 +73,7 @@ func (w *writer) deathClause(e *txntrace.Event) *clause {
 // woundClause returns the clause of a victim of wound-wait.
 func (w *writer) woundClause(e *txntrace.Event) *clause {
 	older := w.namer.Full(e.Payload.Other)
-	key := quote(e.Key())
+	key := w.quote(e.Key())
 	if w.WasWoundedInQueue(e) {
 		return sentence("%s was ahead of the older %s in the queue for %s, so it was aborted", w.txnName(), older, key)
 	}
@@ -88,9 +88,9 @@ func (w *writer) describeWound() string {
 	wait := w.Coordinator.Wait
 	victims := w.namesOf(w.Wounded(wait))
 	if wait.Payload.Other != 0 || w.EndOfWait(wait) != txntrace.WaitServed {
-		return fmt.Sprintf("it wounded the younger %s at %s", victims, quote(wait.Key()))
+		return fmt.Sprintf("it wounded the younger %s at %s", victims, w.quote(wait.Key()))
 	}
-	return fmt.Sprintf("it took %s from the younger %s", quote(wait.Key()), victims)
+	return fmt.Sprintf("it took %s from the younger %s", w.quote(wait.Key()), victims)
 }
 
 // describeWait is describeContention for the transaction's latest request that met a lock.
@@ -106,9 +106,9 @@ func (w *writer) describeWait(wait *txntrace.Event) (string, *rule) {
 		return "", nil
 	}
 	holders := w.namesOf(w.HoldersDuring(wait))
-	text := fmt.Sprintf(" once %s had released %s", holders, quote(wait.Key()))
+	text := fmt.Sprintf(" once %s had released %s", holders, w.quote(wait.Key()))
 	if !w.WasReleased(wait) {
-		text = fmt.Sprintf(" once %s no longer blocked it at %s", holders, quote(wait.Key()))
+		text = fmt.Sprintf(" once %s no longer blocked it at %s", holders, w.quote(wait.Key()))
 	}
 	if w.HasReadAgain() {
 		return text + ", and " + w.txnName() + " then read it again", ruleReadAgain

@@ -30,9 +30,9 @@ func (w *writer) sendClause(m *txntrace.Message) *clause {
 	case m.Is(view.MsgOutcome):
 		return w.answerToInquiryClause(m)
 	case m.IsOfStatement() && m.Previous == nil && m.From.Node == m.To.Node:
-		return says(m.From, "tried to "+verbOf[m.Kind]+" %s", keysOf(m)).as(detail)
+		return says(m.From, "tried to "+verbOf[m.Kind]+" %s", w.keysOf(m)).as(detail)
 	case m.IsOfStatement() && m.Previous == nil:
-		return says(m.From, "asked {whom} to "+verbOf[m.Kind]+" %s", keysOf(m)).to(m.To).as(detail)
+		return says(m.From, "asked {whom} to "+verbOf[m.Kind]+" %s", w.keysOf(m)).to(m.To).as(detail)
 	case m.ExpectsReply() || m.Is(view.MsgAbort):
 		return w.requestClause(m)
 	}
@@ -44,11 +44,11 @@ const ownRange = "its own range"
 
 var verbOf = map[string]string{view.MsgRead: "read", view.MsgScan: "scan", view.MsgLock: "lock"}
 
-func keysOf(m *txntrace.Message) string {
+func (w *writer) keysOf(m *txntrace.Message) string {
 	if m.Is(view.MsgScan) {
 		return "its keys"
 	}
-	return quote(m.Sent.Key())
+	return w.quote(m.Sent.Key())
 }
 
 // requestClause returns the clause of a request of the commit protocol.
@@ -234,7 +234,7 @@ func (w *writer) openingOf(inquiry *txntrace.Message) string {
 	if waiter == nil {
 		return ""
 	}
-	return "When " + w.namer.Full(waiter.Txn) + " needed " + quote(waiter.Key()) + ","
+	return "When " + w.namer.Full(waiter.Txn) + " needed " + w.quote(waiter.Key()) + ","
 }
 
 // blockedClause returns the clause of a round of inquiries from which a participant learned nothing.

@@ -9,15 +9,13 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/explain/recordtext"
 	"conclave/internal/explain/txntrace"
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 )
 
 // maxNames is the length above which a list of names ends in "and 12 more".
 const maxNames = 5
-
-// maxKeyWidth is the width to which a key is cut.
-const maxKeyWidth = 40
 
 // txnName returns the name of the transaction that the account explains.
 func (w *writer) txnName() string { return w.namer.Short(w.ID) }
@@ -101,8 +99,13 @@ func actorsOf(participants []*txntrace.Participant) (actors []txntrace.Actor) {
 	return actors
 }
 
-// quote formats a key for a sentence.
-func quote(key string) string { return phrase.Cut(kvtext.Quote(key), maxKeyWidth) }
+// quote formats a key for a sentence. A key that has to be cut is told from all others of the trace.
+func (w *writer) quote(key string) string {
+	if w.keys == nil {
+		w.keys = keyfit.Lazy(func() []string { return txntrace.KeysOf(w.Trace, kvtext.Quote) })
+	}
+	return w.keys.Fit(kvtext.Quote(key), keyfit.Width)
+}
 
 // capitalize capitalizes a sentence that begins with one of a few known words. Any other first word may be
 // the name of a node or of a session, which keeps its case.

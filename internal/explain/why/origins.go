@@ -122,9 +122,9 @@ func (w *writer) originClause(e *txntrace.Event) *clause {
 		return sentence("it was the youngest in the wait-for cycle %s", w.describeCycle(e))
 	case e.EventKind() == engine.TraceDied:
 		return sentence("under wait-die it may not wait for the older %s at %s",
-			w.namer.Full(e.Payload.Other), quote(e.Key()))
+			w.namer.Full(e.Payload.Other), w.quote(e.Key()))
 	case e.EventKind() == engine.TraceWounded:
-		return sentence("the older %s needed %s, and wounded it", w.namer.Full(e.Payload.Other), quote(e.Key()))
+		return sentence("the older %s needed %s, and wounded it", w.namer.Full(e.Payload.Other), w.quote(e.Key()))
 	case e.EventKind() == engine.TraceLockExpired:
 		return w.expiryAsOrigin(e)
 	case e.EventKind() == engine.TraceTimeout && w.originEvents(w.CausesOf(e)...) == nil:
@@ -173,7 +173,7 @@ func (w *writer) faultAsOrigin(e *txntrace.Event) *clause {
 func (w *writer) expiryAsOrigin(expiry *txntrace.Event) *clause {
 	for _, e := range w.lineage {
 		if e.Waiter != nil && e.Node == expiry.Node && e.Seq > expiry.Seq {
-			return sentence("%s found the lock on %s expired", w.namer.Full(e.Waiter.Txn), quote(e.Waiter.Key()))
+			return sentence("%s found the lock on %s expired", w.namer.Full(e.Waiter.Txn), w.quote(e.Waiter.Key()))
 		}
 	}
 	return nil

@@ -27,14 +27,14 @@ func (w *writer) describeResult(r *txntrace.ReadResult) string {
 		w.isInSummary[unseen] = true
 		if node := w.FasterClock(unseen); node != "" { // a step has the timestamps
 			return fmt.Sprintf("did not see the write of %s that %s had committed before %s began, because the clock of %s "+
-				"was behind that of %s", quote(p.Key), w.writerName(p.Other), w.txnName(), w.Coordinator.Node, node)
+				"was behind that of %s", w.quote(p.Key), w.writerName(p.Other), w.txnName(), w.Coordinator.Node, node)
 		}
 		if w.HasReadBeforeCommit(unseen) {
 			return fmt.Sprintf("did not see the write of %s by %s, because that write was committed only after the read",
-				quote(p.Key), w.writerName(p.Other))
+				w.quote(p.Key), w.writerName(p.Other))
 		}
 		return fmt.Sprintf("did not see the write of %s by %s, because that write was committed %s, after %s's snapshot %s",
-			quote(p.Key), w.writerName(p.Other), timestamp.Format(p.Version), w.txnName(), timestamp.Format(p.Snapshot))
+			w.quote(p.Key), w.writerName(p.Other), timestamp.Format(p.Version), w.txnName(), timestamp.Format(p.Snapshot))
 	}
 	if v := r.Change; v.CommitTS != 0 {
 		change := "change between two reads (a " + anomalyname.NonRepeatableRead + ")"
@@ -51,14 +51,14 @@ func (w *writer) describeResult(r *txntrace.ReadResult) string {
 			when = "between their snapshots"
 		}
 		return fmt.Sprintf("saw %s %s, because %s committed it %s %s",
-			quote(v.Key), change, w.writerName(v.Txn), timestamp.Format(v.CommitTS), when)
+			w.quote(v.Key), change, w.writerName(v.Txn), timestamp.Format(v.CommitTS), when)
 	}
 	if write := r.Uncommitted; write != nil {
 		state := "not committed"
 		if r.IsAborted {
 			state = "aborted"
 		}
-		return fmt.Sprintf("did not see the write of %s by %s, because %s had %s", quote(write.Key()),
+		return fmt.Sprintf("did not see the write of %s by %s, because %s had %s", w.quote(write.Key()),
 			w.namer.Full(write.Txn), w.namer.Short(write.Txn), state)
 	}
 	w.isInSummary[r.Event] = true
@@ -67,7 +67,7 @@ func (w *writer) describeResult(r *txntrace.ReadResult) string {
 
 // describeRead returns a predicate that says which version a read saw, and why.
 func (w *writer) describeRead(r *txntrace.ReadResult) string {
-	key := quote(r.Statement.Key())
+	key := w.quote(r.Statement.Key())
 	if r.Request == nil {
 		return "read its own write of " + key
 	}
@@ -103,7 +103,7 @@ func (w *writer) describeStaleRead(r *txntrace.ReadResult) string {
 		result = "read the version " + timestamp.Format(r.Version.CommitTS)
 	}
 	return fmt.Sprintf("%s of %s, because %s did not have the newer version %s, which %s wrote", result,
-		quote(r.Statement.Key()), r.Request.Reply.From.Node, timestamp.Format(r.Missed.CommitTS), w.writerName(r.Missed.Txn))
+		w.quote(r.Statement.Key()), r.Request.Reply.From.Node, timestamp.Format(r.Missed.CommitTS), w.writerName(r.Missed.Txn))
 }
 
 // ruleOfStaleRead returns the rule by which a GET has missed a version of its snapshot.
@@ -139,11 +139,11 @@ func (w *writer) readClause(e *txntrace.Event) *clause {
 	case e.Type == txntrace.EventRead:
 		return sentence("%s %s", w.txnName(), w.describeRead(w.ReadResult())).as(essential)
 	case w.HasReadBeforeCommit(e): // the lineage has the event at that commit
-		return sentence("%s committed %s %s, which %s had read earlier", w.writerName(p.Other), quote(p.Key),
+		return sentence("%s committed %s %s, which %s had read earlier", w.writerName(p.Other), w.quote(p.Key),
 			timestamp.Format(p.Version), w.txnName()).as(essential)
 	}
 	return sentence("%s read at its snapshot %s, so it did not see the newer version %s of %s, which %s wrote",
-		w.txnName(), timestamp.Format(p.Snapshot), timestamp.Format(p.Version), quote(p.Key), w.writerName(p.Other)).
+		w.txnName(), timestamp.Format(p.Snapshot), timestamp.Format(p.Version), w.quote(p.Key), w.writerName(p.Other)).
 		showing([]*txntrace.Message{e.Msg}).as(essential)
 }
 
@@ -161,7 +161,7 @@ func (w *writer) uncertaintyClause(e *txntrace.Event) *clause {
 		consequence = "had read nothing yet, so it took a later snapshot and read again"
 	}
 	return sentence("%s found a version of %s in its uncertainty interval, which a node with a faster clock "+
-		"may have committed before %s began. %s %s", w.txnName(), quote(e.Key()), owner, subject, consequence)
+		"may have committed before %s began. %s %s", w.txnName(), w.quote(e.Key()), owner, subject, consequence)
 }
 
 // ruleOfReads returns the rule of a transaction that is open, has written nothing, or has a ReadResult.

@@ -9,6 +9,7 @@ import (
 	"conclave/internal/engineapi/operation"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol/timestamp"
+	"conclave/internal/text/kvtext"
 )
 
 // plainReasons words the reasons for which the trace has no further cause. Each can follow "because".
@@ -56,7 +57,7 @@ func (w *writer) reasonOfFailure(reply *txntrace.Event) string {
 // can follow "because".
 func (w *writer) reasonOf(m *txntrace.Message) string {
 	p := &m.Sent.Payload
-	key := quote(p.Key)
+	key := w.quote(p.Key)
 	other := w.namer.Full(p.Other)
 	why := m.Sent.Reason()
 	switch {
@@ -109,7 +110,7 @@ func plainReason(why string) string {
 	if text, known := plainReasons[why]; known {
 		return text
 	}
-	return "of the error " + quote(why)
+	return "of the error " + kvtext.Quote(why)
 }
 
 // writerName names the transaction of a version. An initial value has none.

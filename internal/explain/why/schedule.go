@@ -9,6 +9,8 @@ import (
 	"conclave/internal/engineapi/operation"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol/timestamp"
+	"conclave/internal/text/keyfit"
+	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 )
 
@@ -53,7 +55,7 @@ func (w *writer) txnSays(txn uint64, template string, args ...any) *clause {
 }
 
 func (w *writer) operationClause(op txntrace.Operation) *clause {
-	c := w.txnSays(op.Txn, "%s", describeOperation(op))
+	c := w.txnSays(op.Txn, "%s", w.describeOperation(op))
 	c.sources = []*txntrace.Event{op.Event}
 	if op.Txn == w.ID {
 		c.events = []uint64{op.Seq}
@@ -64,10 +66,10 @@ func (w *writer) operationClause(op txntrace.Operation) *clause {
 }
 
 // describeOperation returns a predicate such as "read A = 100".
-func describeOperation(op txntrace.Operation) string {
+func (w *writer) describeOperation(op txntrace.Operation) string {
 	switch {
 	case op.Statement != nil:
-		return describeAccess(op.Statement, op.Event)
+		return w.describeAccess(op.Statement, op.Event)
 	case op.Of.Ending.State == txntrace.Aborted && op.Of.Coordinator.AbortReason == view.ReasonRolledBack:
 		return "rolled back"
 	case op.Of.Ending.State == txntrace.Aborted:
@@ -80,14 +82,15 @@ func describeOperation(op txntrace.Operation) string {
 
 // quoteValue formats a value that follows an equals sign. An SQL row has equals signs of its own.
 func quoteValue(value string) string {
-	if strings.Contains(value, "=") && quote(value) == value {
+	text := keyfit.Alone(kvtext.Quote(value))
+	if strings.Contains(value, "=") && text == value {
 		return "(" + value + ")"
 	}
-	return quote(value)
+	return text
 }
 
-func describeAccess(statement, reply *txntrace.Event) string {
-	key := quote(statement.Key())
+func (w *writer) describeAccess(statement, reply *txntrace.Event) string {
+	key := w.quote(statement.Key())
 	result := operation.Returned(reply.TraceView)
 	op := operation.Submitted(statement.TraceView)
 	d := operation.Of(op.Kind)
@@ -95,7 +98,7 @@ func describeAccess(statement, reply *txntrace.Event) string {
 	case operation.HasRejectedValue(reply.TraceView):
 		return "read " + key + " in a failed " + d.Word
 	case d.Returns == operation.Pairs:
-		return "found " + phrase.Count(reply.Payload.NumPairs, "key") + " in a scan " + describeSpan(statement.Payload.From, statement.Payload.To)
+		return "found " + phrase.Count(reply.Payload.NumPairs, "key") + " in a scan " + w.describeSpan(statement.Payload.From, statement.Payload.To)
 	case d.OnlyReads() && result.Exists:
 		return "read " + key + " = " + quoteValue(result.Data)
 	case d.OnlyReads():
@@ -112,19 +115,19 @@ func describeAccess(statement, reply *txntrace.Event) string {
 }
 
 // describeSpan returns what follows "a scan", as in "of the prefix p". An empty bound is no bound.
-func describeSpan(from, to string) string {
+func (w *writer) describeSpan(from, to string) string {
 	last := len(from) - 1
 	switch {
 	case from == "" && to == "":
 		return "of all keys"
 	case from == "":
-		return "up to " + quote(to)
+		return "up to " + w.quote(to)
 	case to == "":
-		return "from " + quote(from)
+		return "from " + w.quote(from)
 	case to == from+"\x00":
-		return "for " + quote(from)
+		return "for " + w.quote(from)
 	case len(to) == len(from) && to[:last] == from[:last] && to[last] == from[last]+1:
-		return "of the prefix " + quote(from)
+		return "of the prefix " + w.quote(from)
 	}
-	return "from " + quote(from) + " up to " + quote(to)
+	return "from " + w.quote(from) + " up to " + w.quote(to)
 }

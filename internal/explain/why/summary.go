@@ -29,7 +29,7 @@ func (w *writer) summary() string {
 		return w.summaryOfUnknown()
 	case txntrace.Waiting:
 		wait := w.Coordinator.Wait
-		return fmt.Sprintf("%s waits for %s on %s.", w.fullName, quote(wait.Key()), wait.Node)
+		return fmt.Sprintf("%s waits for %s on %s.", w.fullName, w.quote(wait.Key()), wait.Node)
 	case txntrace.Committing:
 		return w.summaryOfCommitting()
 	}
@@ -135,7 +135,7 @@ func (w *writer) summaryOfAbort() string {
 func (w *writer) describeAutocommitRead() string {
 	switch first := w.Events[0]; first.Statement() {
 	case "GET":
-		return " (the statement GET " + quote(first.Key()) + ")"
+		return " (the statement GET " + w.quote(first.Key()) + ")"
 	case "SCAN":
 		return " (the statement SCAN)"
 	}

@@ -108,7 +108,7 @@ func (w *writer) describeContention() (string, *rule) {
 	}
 	if v := w.Overwritten(); v.CommitTS != 0 {
 		return fmt.Sprintf(" although %s had meanwhile committed %s %s, because read committed lets the last writer win",
-			w.writerName(v.Txn), quote(v.Key), timestamp.Format(v.CommitTS)), ruleConditionalWrite
+			w.writerName(v.Txn), w.quote(v.Key), timestamp.Format(v.CommitTS)), ruleConditionalWrite
 	}
 	return "", nil
 }

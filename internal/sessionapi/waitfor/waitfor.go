@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
@@ -38,8 +39,13 @@ func Find(requests []engine.WaitView, txn, key string) (found *engine.WaitView) 
 // Describe says what a queued request waits for, as in "for X: T1 and T2 hold it". name formats a
 // transaction.
 func Describe(r *engine.WaitView, name func(txn uint64) string) string {
-	const maxKeyWidth, maxNames = 60, 4
-	text := "for " + phrase.Cut(lang.Quote(r.Key), maxKeyWidth)
+	return DescribeAs(r, keyfit.Alone(lang.Quote(r.Key)), name)
+}
+
+// DescribeAs is like Describe, with a key that the caller has formatted.
+func DescribeAs(r *engine.WaitView, key string, name func(txn uint64) string) string {
+	const maxNames = 4
+	text := "for " + key
 	blockers := Blockers(r)
 	if blockers == nil {
 		return text

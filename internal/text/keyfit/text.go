@@ -1,13 +1,26 @@
 package keyfit
 
 import (
+	"iter"
 	"slices"
 	"strings"
 
+	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 )
 
 // This file fits the long keys within a text, such as a statement or the label of an arrow.
+
+// LongWords yields the long words and literals of a statement. Any of them may be a key.
+func LongWords(statement string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for word := range kvtext.Words(statement) {
+			if IsLong(word) && !yield(word) {
+				return
+			}
+		}
+	}
+}
 
 // LongKeyAt returns the longest of the set's long keys with which text begins, or "".
 func (s *Set) LongKeyAt(text string) string {

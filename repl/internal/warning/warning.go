@@ -15,7 +15,9 @@ package warning
 
 import (
 	"fmt"
+	"slices"
 
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 )
@@ -56,5 +58,6 @@ func quote(s string) string {
 // shorten cuts a statement, so that a message with it fits in a few rows.
 func shorten(statement string) string {
 	const maxWidth = 72
-	return phrase.Cut(statement, maxWidth)
+	words := keyfit.Of(slices.Collect(keyfit.LongWords(statement))...)
+	return phrase.Cut(words.FitText(statement, maxWidth), maxWidth)
 }

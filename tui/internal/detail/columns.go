@@ -105,13 +105,16 @@ func columns(row string) iter.Seq[string] {
 	}
 }
 
-// indexUnquoted returns the index of the first c that is outside of double quotes, or -1.
+// indexUnquoted returns the index of the first c that is outside of quotes, or -1. Single quotes
+// count only around the value of a column.
 func indexUnquoted(text string, c byte) int {
 	isQuoted := false
 	for i := 0; i < len(text); i++ {
 		switch {
 		case isQuoted && text[i] == '\\':
 			i++
+		case !isQuoted && strings.HasPrefix(text[i:], "='") && c != '=':
+			i += len("='") + strings.IndexByte(text[i+len("='"):], '\'')
 		case text[i] == '"':
 			isQuoted = !isQuoted
 		case !isQuoted && text[i] == c:

@@ -113,8 +113,16 @@ type Step struct {
 	// diagrams lack.
 	StepStarts []StepStart
 
-	facts Facts
+	facts    Facts
+	longKeys []string
 }
+
+// LongKeysOf returns the long keys that a scene has within its texts, such as a record's Detail. The
+// screen may have to cut them. Like FactsOf, it is no method, so as to add nothing to the API.
+func LongKeysOf(s *Step) []string { return s.longKeys }
+
+// SetLongKeys sets what LongKeysOf returns.
+func SetLongKeys(s *Step, keys []string) { s.longKeys = keys }
 
 // TxnName returns the display name of a transaction of the cards or the results (see package
 // txnname).

@@ -19,6 +19,7 @@ import (
 	"conclave/internal/engineapi/operation"
 	"conclave/internal/explain/sequence"
 	"conclave/internal/sessionapi/play"
+	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -245,8 +246,23 @@ func checkingReads(results []*result.Result, plainReads map[uint64]bool) map[uin
 
 // addNames adds the nodes, transactions and keys that text names. The key bob may be written Bob.
 func (f *Focus) addNames(s *Step, text string) {
-	const maxTextLen = 500 // bytes
-	for _, word := range strings.FieldsFunc(text[:min(len(text), maxTextLen)], func(r rune) bool {
+	// Only so many bytes are read. Keys do not count, so that their length decides nothing.
+	room := 500
+	for word := range kvtext.Words(text[:min(len(text), room+maxKeys*kvtext.MaxKey)]) {
+		if key := strings.Trim(word, `"`); s.Keys[key] && !slices.Contains(s.Nodes, key) {
+			f.addKey(s, key)
+			continue
+		}
+		f.addNamesInWord(s, word[:min(len(word), room)])
+		if room -= len(word) + len(" "); room <= 0 {
+			return
+		}
+	}
+}
+
+// addNamesInWord adds the names that punctuation separates, as in "r1(bob),".
+func (f *Focus) addNamesInWord(s *Step, text string) {
+	for _, word := range strings.FieldsFunc(text, func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("/_-", r)
 	}) {
 		lower := strings.ToLower(word)

@@ -6,6 +6,7 @@ import (
 
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
+	"conclave/internal/text/kvtext"
 	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
 	"conclave/tui/style"
@@ -47,6 +48,7 @@ func (p *painter) accountLines(h int) (lines []spans) {
 	w := p.c.W - 2*edgeWidth
 	var paragraph spans
 	for i, step := range a.Steps {
+		step.Text = kvtext.Requote(step.Text)
 		number := span{fmt.Sprint(i+1, "."), style.Accent}
 		lines = append(lines, spans{number, {" " + step.Text, style.Speech}}.wrap(w, indent, h)...)
 		paragraph = append(paragraph, number, span{padded(step.Text), style.Speech})

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine/view"
+	"conclave/internal/text/keyfit"
 	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
 )
@@ -14,6 +15,7 @@ type card struct {
 	detail.Card // the node's phase in the subject, and what the step has read there
 	node        *scene.Node
 	facts       detail.NodeFacts
+	keys        *keyfit.Set // of the whole scene
 
 	cardColumns
 	isInStrip  bool   // its keys and records need only their brief wording
@@ -26,7 +28,7 @@ type card struct {
 }
 
 func (p *painter) newCard(n *scene.Node) *card {
-	return &card{Card: p.s.Step.Cards[n.Name], node: n, facts: p.nodeFacts(n)}
+	return &card{Card: p.s.Step.Cards[n.Name], node: n, facts: p.nodeFacts(n), keys: p.sceneKeys()}
 }
 
 // chooseCards sets p.cards to the cards of the n nodes with the lowest nodeRank, in node order.

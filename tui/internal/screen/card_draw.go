@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"conclave/engine/view"
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
 	"conclave/tui/internal/detail"
@@ -321,6 +322,7 @@ func (p *painter) drawCardTitle(a canvas.Area, c *card) {
 	}
 	w := end - x
 	long, short := c.keyTitles()
+	short = c.fitTitles(short, w)
 	title := span{longestFit(w, short...), style.Dim}
 	if c.isWide && phrase.Width(long) <= w {
 		title.Text = long
@@ -402,11 +404,28 @@ func (c *card) keyWordings() []string {
 	return wordings
 }
 
+// fitTitles fits the long keys of some titles to w cells. A bound is worth showing in fewer cells than
+// a sentence would leave it, so it adds such a wording at the end.
+func (c *card) fitTitles(titles []string, w int) (fitted []string) {
+	for _, title := range titles {
+		fitted = append(fitted, c.keys.FitText(title, w))
+	}
+	last := titles[len(titles)-1]
+	otherWords := c.keys.Replace(last, func(string) string { return "" })
+	return append(fitted, c.keys.Replace(last, func(key string) string {
+		if cut, isReadable := c.cutKey(key, w-phrase.Width(otherWords)); isReadable {
+			return cut
+		}
+		return key
+	}))
+}
+
 // withoutTableNames shortens the keys of SQL rows in a text: "< account/7" becomes "< …/7".
 func withoutTableNames(text string) string {
 	words := strings.Split(text, " ")
 	for i, word := range words {
-		if _, row, _ := strings.Cut(word, "/"); row != "" {
+		// A long key is cut where it is drawn.
+		if _, row, _ := strings.Cut(word, "/"); row != "" && !keyfit.IsLong(word) {
 			words[i] = "…/" + row
 		}
 	}

@@ -102,8 +102,8 @@ func TestKeyShowsTheVersionsThatFit(t *testing.T) {
 	}
 	p, _ := cardWith(20, scene.Node{State: view.NodeDown, Story: []string{"memory lost"}, Keys: []scene.Key{{Name: "a"}}})
 	checkRule(t, "a node that is down", partOf(p, versionsPart, 2), "memory lost|a unavailable")
-	for _, key := range []string{"users/1234", "a-long-key-without-a-path"} {
-		checkRule(t, "only a long path is shortened", shortKey(key), key)
+	for _, key := range []string{"users/1234", "a-key-without-a-path"} {
+		checkRule(t, "of the short keys, only a long path is shortened", new(card).briefKey(key, 0), key)
 	}
 }
 

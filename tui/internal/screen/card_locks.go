@@ -16,6 +16,7 @@ import (
 // that have the same mode and holders, and no waiter, share a group.
 type lockGroup struct {
 	keys, holders, waiters []string
+	labels                 []string // the keys, as the card shows them
 	mode                   string
 	requests               []string // the waiters with their modes: "T3 (S)"
 	numLocks               int      // its rows in LOCKS
@@ -75,20 +76,25 @@ func (p *painter) lockGroups(c *card) (groups []lockGroup) {
 // splitWideGroups gives each key its own entry where sharing one would save no row.
 func (c *card) splitWideGroups(groups []lockGroup) (split []lockGroup) {
 	for _, g := range groups {
+		cellsAfterKey := g.heldLine(nil, strings.Join(g.holders, ", ")).width()
+		for _, key := range g.keys {
+			g.labels = append(g.labels, c.fitKey(key, cellsAfterKey))
+		}
 		rowsOf := func(key string) int {
 			return len(c.wrap(g.heldLine([]string{key}, strings.Join(g.holders, ", ")), unlimited))
 		}
 		separateRows := 0
-		for _, key := range g.keys {
-			separateRows += rowsOf(key)
+		for _, label := range g.labels {
+			separateRows += rowsOf(label)
 		}
-		if separateRows > rowsOf(andOthers(g.keys[0], len(g.keys))) || c.isInStrip {
+		if separateRows > rowsOf(andOthers(g.labels[0], len(g.keys))) || c.isInStrip {
 			split = append(split, g)
 			continue
 		}
 		for i := range g.keys {
 			single := g
 			single.keys = g.keys[i : i+1]
+			single.labels = g.labels[i : i+1]
 			single.numLocks = g.numLocks / len(g.keys)
 			split = append(split, single)
 		}
@@ -108,15 +114,15 @@ var lockVerbs = map[string]string{
 //	 T3 (X) waits
 func (p *painter) addLocks(c *card) {
 	for _, g := range c.splitWideGroups(p.lockGroups(c)) {
-		held := g.heldLine(g.keys, strings.Join(g.holders, ", "))
+		held := g.heldLine(g.labels, strings.Join(g.holders, ", "))
 		// The word "held" is not worth a second row for a list of keys: "savings, wallet by T7".
 		if len(g.keys) > 1 && g.mode == view.LockIntent {
 			verb := len(g.keys)
 			held = firstFit(c.textWidth, held, slices.Concat(held[:verb], held[verb+1:]), held)
 		}
-		firstKey := andOthers(shortKey(g.keys[0]), len(g.keys))
 		firstHolder := andOthers(g.holders[0], len(g.holders))
-		counted := g.heldLine([]string{firstKey}, firstHolder)
+		counted := g.heldLine([]string{andOthers("", len(g.keys))}, firstHolder)
+		counted[0].Text = c.briefKey(g.keys[0], counted.width()) + counted[0].Text
 		e := c.add(locksPart, g.topic, firstFit(c.textWidth, held, counted))
 		e.numItems = g.numLocks
 		e.isChanged = g.isChanged
@@ -146,10 +152,14 @@ func (p *painter) addLocks(c *card) {
 // lockWithCutKey fits the short line of a lock, which starts with its first key, on one row:
 // "check… held by T2".
 func (c *card) lockWithCutKey(g *lockGroup, short spans) (line spans, fits bool) {
-	key, isReadable := cutKeyBy(shortKey(g.keys[0]), short.width()-c.textWidth)
+	if short.width() <= c.textWidth {
+		return nil, false
+	}
 	line = slices.Clone(short)
+	line[0].Text = andOthers("", len(g.keys))
+	key, isReadable := c.cutKey(g.keys[0], c.textWidth-line.width())
 	line[0].Text = andOthers(key, len(g.keys))
-	return line, isReadable && short.width() > c.textWidth
+	return line, isReadable
 }
 
 // heldLine formats "bob, joe held by T1".

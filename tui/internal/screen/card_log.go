@@ -9,6 +9,7 @@ import (
 
 	"conclave/engine/view"
 	"conclave/internal/protocol/timestamp"
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
@@ -71,7 +72,7 @@ func (p *painter) addLog(c *card) {
 		e.addDeferredForms = func() { p.addRecordForms(c, e, r, columns) }
 		// The strip has no room for details, without which a record such as TERM says nothing.
 		if c.isInStrip && (r.Txn != 0 || r.Type == view.RecordDamaged) {
-			text := recordText{Record: r, card: c, head: p.headOf(r, columns)}
+			text := c.newRecordText(r, p.headOf(r, columns))
 			e.brief = text.line(text.writes(), "")
 			if e.isDeciding {
 				e.brief = append(spans{{Text: decidingMark}}, e.brief...).in(p.decidingInk)
@@ -82,12 +83,12 @@ func (p *painter) addLog(c *card) {
 }
 
 func (p *painter) addRecordForms(c *card, e *entry, r *scene.Record, columns logColumns) {
-	text := recordText{Record: r, card: c, head: p.headOf(r, columns)}
+	text := c.newRecordText(r, p.headOf(r, columns))
 	text.addForms(e)
 	// The rest of a replicated record is its place in the Raft log, which RAFT shows.
 	if p.s.Groups == nil && !e.isMarked() && hasDetailWorthARow(r) {
 		rowsOfWrites := len(e.forms[len(e.forms)-1].lines)
-		lines := c.wrapRecord(text.head.inFull(r), max(maxRecordRows, rowsOfWrites+1))
+		lines := c.wrapRecord(text.head.inFull(text.Record), max(maxRecordRows, rowsOfWrites+1))
 		t := topicRecordDetail
 		// The last write says more than the details of the records after it.
 		if p.showsLastWrites() && !p.isInFocus(r.Txn) {
@@ -232,9 +233,37 @@ func (c *card) wrapRecord(line spans, maxRows int) []spans {
 
 // recordText formats one record for a card.
 type recordText struct {
-	*scene.Record
-	card *card
-	head recordHead
+	*scene.Record               // with its keys fitted to the card
+	original      *scene.Record // in the node's log
+	card          *card
+	head          recordHead
+}
+
+func (c *card) newRecordText(r *scene.Record, head recordHead) recordText {
+	text := recordText{Record: r, original: r, card: c, head: head}
+	// A record that fits on its row keeps its keys.
+	if len(r.Detail) <= keyfit.MaxShort || head.inFull(r).width() <= c.textWidth {
+		return text
+	}
+	fitted := *r
+	fitted.Detail = c.fitKeysIn(r.Detail)
+	var writes []string
+	for _, write := range view.Items(r.Writes) {
+		writes = append(writes, c.fitKeysIn(write))
+	}
+	fitted.Writes = view.ListOf(writes...)
+	text.Record = &fitted
+	return text
+}
+
+// splitWrite returns the key and the value of the i-th write. A long key may have an equals sign.
+func (r recordText) splitWrite(i int) (key, value string, hasValue bool) {
+	write := view.Items(r.original.Writes)[i]
+	if key = r.card.keys.LongKeyAt(write); key == "" {
+		return strings.Cut(write, "=")
+	}
+	value, hasValue = strings.CutPrefix(write[len(key):], "=")
+	return key, value, hasValue
 }
 
 func (r recordText) addForms(e *entry) {
@@ -312,6 +341,9 @@ func (r recordText) oneRow() spans {
 	w := r.card.textWidth
 	r.head = r.shortHead()
 	text := r.detailForOneRow()
+	if hasCutKey := r.Detail != r.original.Detail; hasCutKey {
+		text = r.card.keys.FitText(r.original.Detail, w-r.head.with("").width()-len(" "))
+	}
 	data := spans{{text, style.Dim}}
 	if lines := r.lines(data); len(lines) == 1 {
 		return lines[0]
@@ -361,7 +393,7 @@ func (r recordText) addFormsWithWrites(e *entry, writes spans) {
 	case t == topicLastWrite:
 		// It would take many rows to repeat the newest versions.
 		t = topicOlderRecord
-	case slices.ContainsFunc(writes, hasLongValue):
+	case r.hasLongValue():
 		// A long value is cut already, and the versions have more of it.
 		t = topicRecordDetail
 	default:
@@ -394,7 +426,7 @@ func (r recordText) isUsefulWithoutWrites(t topic) bool {
 	isInFocus := t == topicRecord || t == topicFollowerRecord
 	isRaftEntry := c.facts.Records[r.LSN].RaftGroup != ""
 	showsProgress := t == topicDecisiveRecord || (isRaftEntry && isInFocus)
-	isNewest := r.Record == &log[len(log)-1]
+	isNewest := r.original == &log[len(log)-1]
 	beginsReplay := c.hasLoadedCheckpoint() && r.LSN == c.Checkpoint+1
 	return showsProgress || isNewest || beginsReplay
 }
@@ -406,7 +438,13 @@ func (r recordText) oneRowOfWrites(writes spans) spans {
 	for n := len(writes) - 1; n > 0; n-- {
 		wordings = append(wordings, r.line(writes[:n], "").withEllipsis())
 	}
-	if key, _, hasValue := strings.Cut(writes[0].Text, "="); hasValue && r.NumWrites == 1 {
+	if key, value, hasValue := r.splitWrite(0); hasValue && r.NumWrites == 1 {
+		for _, rest := range []string{"=" + value, "=…"} {
+			room := r.card.textWidth - r.head.with(rest).width()
+			if cut, isReadable := r.card.cutKey(key, room); isReadable && keyfit.IsLong(key) && room >= briefKeyWidth {
+				wordings = append(wordings, r.head.with(cut+rest))
+			}
+		}
 		wordings = append(wordings, r.head.with(key+"=…"))
 	}
 	wordings = append(wordings,
@@ -416,8 +454,13 @@ func (r recordText) oneRowOfWrites(writes spans) spans {
 }
 
 // hasLongValue reports whether a write has a long value, or only the first columns of an SQL row.
-func hasLongValue(write span) bool {
-	_, value, _ := strings.Cut(strings.TrimSuffix(write.Text, ", "), "=")
-	isStartOfRow := strings.HasSuffix(value, " …") && !strings.HasPrefix(value, "…")
-	return isStartOfRow || phrase.Width(value) > longValue
+func (r recordText) hasLongValue() bool {
+	for i := range view.Items(r.Writes) {
+		_, value, _ := r.splitWrite(i)
+		isStartOfRow := strings.HasSuffix(value, " …") && !strings.HasPrefix(value, "…")
+		if isStartOfRow || phrase.Width(value) > longValue {
+			return true
+		}
+	}
+	return false
 }

@@ -145,7 +145,7 @@ func (p *painter) addPhases(c *card) {
 		if isPrepared && detail.FactsOf(&p.s.Step).HasVotedYes[voter] {
 			words = "voted yes"
 		}
-		more := phaseDetail{role.Detail, topicPhaseDetail}
+		more := phaseDetail{c.fitKeysIn(role.Detail), topicPhaseDetail}
 		switch {
 		case isOpen && role.Unsent == "" && p.isWaiter(role.Txn):
 			// It adds at most its snapshot to the lock's queue, and so does not count as omitted.
@@ -265,7 +265,7 @@ func (p *painter) phaseDetail(c *card, phase detail.RolePhase, role scene.Role) 
 	isRoleNamed := c.isWide || p.hasVotingBegun()
 	switch {
 	case role.IsLock && c.facts.PrimaryKey != "" && !phase.IsPrimary:
-		link := role.Phase + " → " + c.facts.PrimaryKey
+		link := role.Phase + " → " + c.fitKey(c.facts.PrimaryKey, phrase.Width(role.Phase+" → "))
 		return phaseDetail{longestFit(w, link+", "+role.Detail, link, role.Phase), topicPhaseDetail}
 	case role.IsLock:
 		// In Percolator, the Phase is "primary lock" or "secondary lock".
@@ -277,7 +277,7 @@ func (p *painter) phaseDetail(c *card, phase detail.RolePhase, role scene.Role) 
 		// The abort is presumed.
 		return phaseDetail{longestFit(w, "abort is not logged", "not logged"), topicPhaseDetail}
 	case role.Detail != "":
-		return phaseDetail{role.Detail, topicPhaseDetail}
+		return phaseDetail{c.fitKeysIn(role.Detail), topicPhaseDetail}
 	case role.Unsent != "":
 		// The buffered writes need this line more than the texts below.
 		return phaseDetail{}
@@ -337,7 +337,7 @@ func (p *painter) addPhase(
 	e.addForm(topicPhaseDetail, lines...)
 	switch {
 	case role.Unsent != "":
-		writes := span{role.Unsent, highlight(style.Text, role.Changed)}
+		writes := span{c.fitKeysIn(role.Unsent), highlight(style.Text, role.Changed)}
 		buffered := splitWords(spans{{"buffered ", style.Dim}, writes})
 		// Where rows are short, the writes replace the words of the phase.
 		e.brief = firstFit(c.textWidth,

@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine/view"
 	"conclave/internal/protocol/timestamp"
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
@@ -45,7 +46,7 @@ func (p *painter) addKeys(c *card) {
 		if hasWriteIntent(k.Key) || len(k.Versions) > 0 {
 			k.addEntry()
 		} else if isDown {
-			c.addLine(versionsPart, k.topic, span{k.Name + " unavailable", style.Dim})
+			c.addLine(versionsPart, k.topic, span{k.label + " unavailable", style.Dim})
 		}
 	}
 }
@@ -86,6 +87,7 @@ const longValue = 22
 // keyText formats one key for a card.
 type keyText struct {
 	*scene.Key
+	label string // Name, as the card shows it
 	card  *card
 	topic topic
 	age   int // 0 for the node's most recently written key
@@ -114,7 +116,28 @@ func (p *painter) newKeyText(c *card, i int) keyText {
 	// A user who delivers each message can interleave several commits. Released tapes of such a
 	// run also wait for the name.
 	k.namesWriter = detail.FactsOf(&p.s.Step).IsAutoOff && c.namesSessions
+	k.label = k.Name
+	if keyfit.IsLong(k.Name) {
+		k.label = c.fitKey(k.Name, k.cellsAfterKey())
+	}
 	return k
+}
+
+// cellsAfterKey returns the width of the latest value, with its sign and its suffix.
+func (k keyText) cellsAfterKey() int {
+	if !hasWriteIntent(k.Key) && len(k.Versions) == 0 {
+		return len(" unavailable")
+	}
+	value, suffix := k.latestValue()
+	return spans{k.pair("", value), suffix}.width()
+}
+
+// hasWideValueOutsideFocus reports whether a key that the step is not about has a value that is
+// wider than the card.
+func (k keyText) hasWideValueOutsideFocus() bool {
+	isWide := func(v scene.Version) bool { return phrase.Width(v.Value) > k.card.textWidth }
+	isOutsideFocus := (k.topic == topicOtherKey || k.topic == topicBulkKey) && !k.showsWholeValues
+	return isOutsideFocus && slices.ContainsFunc(k.Versions, isWide)
 }
 
 // limitAsBulkData shortens a key outside the focus, on a node that has more keys than any card
@@ -143,10 +166,14 @@ func (k keyText) hasRoomForCommitted() bool {
 func (k keyText) addEntry() {
 	c := k.card
 	value, suffix := k.latestValue()
-	e := c.add(versionsPart, k.topic, spans{k.pair(shortKey(k.Name), value), suffix})
+	e := c.add(versionsPart, k.topic, spans{k.pair(c.briefKey(k.Name, k.cellsAfterKey()), value), suffix})
 	e.isChanged = k.Changed
 	e.order = k.age
 	if c.isInStrip {
+		return
+	}
+	if k.hasWideValueOutsideFocus() {
+		e.addForm(k.topic, k.oneRow(value, suffix))
 		return
 	}
 	k.addFormsOfOneValue(e, value, suffix)
@@ -161,6 +188,14 @@ func (k keyText) addEntry() {
 			e.forms[i].level = importance[topicExtraWords]
 		}
 	}
+}
+
+// oneRow formats a value on one row. It is cut first, and the key only to half of the row.
+func (k keyText) oneRow(value scene.Version, suffix span) spans {
+	c := k.card
+	keyWidth := max(c.textWidth-k.cellsAfterKey(), c.textWidth/2, briefKeyWidth)
+	name := c.keys.FitBetween(k.Name, keyWidth, max(keyWidth, c.textWidth-1))
+	return c.wrapWithSuffix(spans{k.pair(name, value)}, suffix, 1)[0]
 }
 
 func (k keyText) isSagaState() bool { return slices.Contains(k.card.facts.SagaKeys, k.Name) }
@@ -269,7 +304,7 @@ func (k keyText) hasVersionsBetweenReadAndNewest() bool {
 // "check…=1500000 @2".
 func (k keyText) newestWithCutKey() (line spans, fits bool) {
 	line = k.versionsLine(1)
-	name, isReadable := cutKeyBy(k.Name, line.width()-k.card.textWidth)
+	name, isReadable := k.cutToFit(line)
 	line[0] = k.pair(name, k.Versions[0])
 	return line, isReadable && line.width() <= k.card.textWidth
 }
@@ -277,30 +312,23 @@ func (k keyText) newestWithCutKey() (line spans, fits bool) {
 // pairWithCutKey formats a value with as much of its key as fits on one row. If too little of the
 // key would be left, the key stays whole.
 func (k keyText) pairWithCutKey(v scene.Version) spans {
-	whole := spans{k.pair(k.Name, v)}
-	if name, isReadable := cutKeyBy(k.Name, whole.width()-k.card.textWidth); isReadable {
+	whole := spans{k.pair(k.label, v)}
+	if name, isReadable := k.cutToFit(whole); isReadable {
 		return spans{k.pair(name, v)}
 	}
 	return whole
 }
 
-// cutKeyBy shortens a key by n cells, and reports whether enough is left to recognize it.
-func cutKeyBy(key string, n int) (cut string, isReadable bool) {
-	const minWidth = 4
-	w := phrase.Width(key) - n
-	switch {
-	case w < minWidth:
-		return key, false
-	case n > 0 && isPath(key):
-		return "…" + phrase.Tail(key, w-ellipsisWidth), true
-	}
-	return phrase.Cut(key, w), true
+// cutToFit shortens the key until a line that has its label fits on one row. It reports whether
+// enough is left to recognize the key.
+func (k keyText) cutToFit(line spans) (cut string, isReadable bool) {
+	return k.card.cutKey(k.Name, phrase.Width(k.label)+k.card.textWidth-line.width())
 }
 
 // addFormsOfOneValue adds the shortest forms, which have only the latest value.
 func (k keyText) addFormsOfOneValue(e *entry, value scene.Version, suffix span) {
 	c := k.card
-	pair := spans{k.pair(k.Name, value)}
+	pair := spans{k.pair(k.label, value)}
 	// The subject's version goes before another transaction's intent, if that needs more rows.
 	intentWraps := pair.width()+len(uncommitted.Text) > c.textWidth
 	if k.hasOtherWriter && intentWraps && len(k.Versions) > 0 {
@@ -329,12 +357,12 @@ func (k keyText) intentLines() []spans {
 		return nil
 	}
 	c, suffix := k.card, k.intentSuffix()
-	whole := c.wrap(spans{k.pair(k.Name, k.wholeLatestValue()), suffix}, unlimited)
+	whole := c.wrap(spans{k.pair(k.label, k.wholeLatestValue()), suffix}, unlimited)
 	if k.showsWholeValues || len(whole) <= maxWrappedRows {
 		return whole
 	}
 	value, _ := k.latestValue()
-	return c.wrapWithSuffix(spans{k.pair(k.Name, value)}, suffix, maxWrappedRows)
+	return c.wrapWithSuffix(spans{k.pair(k.label, value)}, suffix, maxWrappedRows)
 }
 
 // abridged reduces a long SQL row to the columns in which it differs from another version.
@@ -447,10 +475,10 @@ func (k keyText) versionsRead() []detail.Read {
 // versionsLine formats the n newest versions, and those that the transaction in focus has read.
 func (k keyText) versionsLine(n int) spans {
 	newest := k.Versions[0]
-	line := append(make(spans, 0, n+2), k.pair(k.Name, newest))
+	line := append(make(spans, 0, n+2), k.pair(k.label, newest))
 	maxWidth := maxWrappedRows * k.card.textWidth
 	if k.omitsUnchanged || (!k.showsWholeValues && line.width() > maxWidth) {
-		line = cutValue([]spans{{k.pair(k.Name, k.abridgedNewest())}}, maxWidth)
+		line = cutValue([]spans{{k.pair(k.label, k.abridgedNewest())}}, maxWidth)
 	}
 	if k.saysCommitted {
 		line = append(line, span{" committed", style.Dim})
@@ -506,7 +534,7 @@ func (k keyText) differenceLines() []spans {
 	}
 	c, newest := k.card, k.Versions[0]
 	changed := detail.ChangedColumns(k.Intent.Value, newest.Value)
-	width := phrase.Width(pairOf(k.Name, k.Intent.Value, false) + uncommitted.Text)
+	width := phrase.Width(pairOf(k.label, k.Intent.Value, false) + uncommitted.Text)
 	if changed == k.Intent.Value || width <= c.textWidth {
 		return nil
 	}
@@ -517,7 +545,7 @@ func (k keyText) differenceLines() []spans {
 	if len(k.Versions)+k.Older > 1 {
 		stamp.Text += "…"
 	}
-	start := spans{{k.Name + ":", style.Text}}
+	start := spans{{k.label + ":", style.Text}}
 	if first := detail.FirstColumn(newest.Value); first == detail.FirstColumn(k.Intent.Value) {
 		start = firstFit(c.textWidth, spans{start[0], {" " + first + " …", style.Text}}, start)
 	}
@@ -526,19 +554,6 @@ func (k keyText) differenceLines() []spans {
 		ending(changed, uncommitted),
 		ending(detail.ChangedColumns(newest.Value, k.Intent.Value), stamp),
 	)
-}
-
-// isPath reports whether a key has parts, as accounts/7 and user:7 do. Such keys differ at their
-// end.
-func isPath(key string) bool { return strings.ContainsAny(key, "/:") }
-
-// shortKey cuts the start of a long path.
-func shortKey(key string) string {
-	const limit = 10
-	if phrase.Width(key) <= limit || !isPath(key) {
-		return key
-	}
-	return "…" + phrase.Tail(key, limit-1)
 }
 
 // pairOf formats a key with its value: "bob=3", or for the columns of an SQL row

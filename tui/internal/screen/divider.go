@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
 	"conclave/tui/scene"
@@ -67,16 +68,16 @@ func (p *painter) alarmLines() []spans {
 	switch {
 	case (isAlarmOfThisAccount || p.listsAccount()) && isWhole && detail.IsRoutine(a):
 		// Nothing is wrong, so the summary has no band.
-		text = span{successMark + a.Summary, style.Good}
+		text = span{successMark + kvtext.Requote(a.Summary), style.Good}
 	case p.listsAccount() && !isAlarmOfThisAccount:
 		// The listed steps need their own summary above them.
 		isSuccess := isWhole && detail.HasCommittedEverywhere(a)
-		text = span{alarmMark(isSuccess) + a.Summary, style.BandAccent}
+		text = span{alarmMark(isSuccess) + kvtext.Requote(a.Summary), style.BandAccent}
 	case len(p.s.Alarms) == 0:
 		return nil
 	default:
 		first := p.s.Alarms[0]
-		text = span{alarmMark(p.facts().IsSuccessAnnounced) + first.Words, p.bandInk(first.Tone)}
+		text = span{alarmMark(p.facts().IsSuccessAnnounced) + kvtext.Requote(first.Words), p.bandInk(first.Tone)}
 		if !p.alarmSummarizesAccount() {
 			return []spans{{p.withOtherAlarms(text)}}
 		}
@@ -101,7 +102,8 @@ func (p *painter) withOtherAlarms(first span) span {
 	if n := len(p.s.Alarms) - 1; n > 0 {
 		others = fmt.Sprintf("  +%d", n)
 	}
-	first.Text = phrase.Cut(first.Text, p.c.W-edgeWidth-len(others)) + others
+	w := p.c.W - edgeWidth - len(others)
+	first.Text = phrase.Cut(p.sceneKeys().FitText(first.Text, w), w) + others
 	return first
 }
 

@@ -88,7 +88,8 @@
 //
 // Functions that draw text return the column after it, but PutRight returns its first column.
 // firstFit, longestFit and fitLabel take alternative wordings, and return the first that fits, or
-// else the last. Text that is still too long ends in an ellipsis.
+// else the last. Text that is still too long ends in an ellipsis. A key is cut by package keyfit
+// instead, so that it keeps the places at which it differs from the scene's other keys (keys.go).
 //
 // The input lines, key help, progress bars and overlay scrolling are bubbles components, adapted by
 // package widget.

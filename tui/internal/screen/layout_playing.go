@@ -26,7 +26,7 @@ func (p *painter) isPlaying() bool { return p.firstFrame() != nil }
 func (p *painter) newForecast() *painter {
 	s := *p.firstFrame()
 	s.Nodes = slices.Clone(s.Nodes)
-	forecast := &painter{c: p.c, s: &s, ui: p.ui, st: p.st}
+	forecast := &painter{c: p.c, s: &s, ui: p.ui, st: p.st, keys: p.sceneKeys()}
 	for i := range s.Nodes {
 		if p.lacksCard(s.Nodes[i].Name) {
 			continue

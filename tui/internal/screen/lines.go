@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
 	"conclave/tui/style"
@@ -86,8 +87,9 @@ func joinParagraphs(text []string, w int) []string {
 }
 
 // wrapLine wraps t to width w. In a table row, only the last column is wrapped, with a hanging
-// indent; if that column gets less than half of w, the row is truncated.
-func wrapLine(t string, w int) []string {
+// indent; if that column gets less than half of w, the row is truncated. A row with a long key or
+// value goes on in further lines instead, because the cut could make it look like another row.
+func wrapLine(t string, w int) (lines []string) {
 	if phrase.Width(t) <= w {
 		return []string{t}
 	}
@@ -99,10 +101,16 @@ func wrapLine(t string, w int) []string {
 	}
 	head := t[:gap+len(columnGap)]
 	available := w - phrase.Width(head)
+	if available < w/2 && slices.ContainsFunc(strings.Fields(t), keyfit.IsLong) {
+		for _, line := range (spans{{t, style.Text}}).breakInto(w, len(columnGap)) {
+			lines = append(lines, line.text())
+		}
+		return lines
+	}
 	if available < w/2 {
 		return []string{phrase.Cut(t, w)}
 	}
-	lines := phrase.Break(t[len(head):], available)
+	lines = phrase.Break(t[len(head):], available)
 	for i := range lines {
 		lines[i] = head + lines[i]
 		head = strings.Repeat(" ", phrase.Width(head))

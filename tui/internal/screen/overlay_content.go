@@ -18,9 +18,9 @@ func (p *painter) overlayLines(o *Overlay, w int) []displayLine {
 	case HelpKeys:
 		return append(p.helpLines(w), textLines(o.Text, w)...)
 	case NodeLog:
-		return p.recordLines(o.node, o.Records)
+		return wrapLines(p.recordLines(o.node, o.Records), w)
 	case KeyHistory:
-		return historyLines(o.Keys, w)
+		return wrapLines(historyLines(o.Keys, w), w)
 	case TxnDiagram:
 		return p.diagramLines(o, w)
 	case AllEvents:
@@ -29,11 +29,28 @@ func (p *painter) overlayLines(o *Overlay, w int) []displayLine {
 		if events == nil {
 			events = p.s.Events
 		}
-		return eventLines(Matching(events, p.ui.Filter.Text))
+		return wrapLines(eventLines(Matching(events, p.ui.Filter.Text)), w)
 	case AllScript:
 		return scriptLines(&p.s.Script)
 	}
 	return textLines(o.Text, w)
+}
+
+// wrapLines wraps the lines that are wider than w. Only the first row of each has its mark.
+func wrapLines(lines []displayLine, w int) []displayLine {
+	// The further rows begin below the values of the keys view.
+	const indent = 8
+	wrapped := make([]displayLine, 0, len(lines))
+	for _, line := range lines {
+		if line.width() <= w {
+			wrapped = append(wrapped, line)
+			continue
+		}
+		rows := line.breakInto(w, indent)
+		line.spans = rows[0]
+		wrapped = append(append(wrapped, line), newLines(rows[1:])...)
+	}
+	return wrapped
 }
 
 func (p *painter) recordLines(node string, records []scene.Record) (lines []displayLine) {

@@ -3,6 +3,7 @@ package screen
 import (
 	"strings"
 
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
 	"conclave/tui/style"
@@ -37,7 +38,11 @@ func txnLabel(r *resultRow) string {
 }
 
 // resultColumns holds the widths of the columns before the answer.
-type resultColumns struct{ session, txn, statement int }
+type resultColumns struct {
+	session, txn, statement int
+
+	keys *keyfit.Set // of the whole scene
+}
 
 // statementColumn returns the column at which a result's statement begins, and its further rows.
 func (c resultColumns) statementColumn() int { return c.session + c.txn + 2*len(columnGap) }
@@ -63,17 +68,30 @@ func (c resultColumns) spans(r *resultRow, w int) spans {
 		text = style.Text
 		answer = highlight(inkOf(r.Tone), !r.IsTrivial)
 	}
-	available := w - c.statementColumn() - answerArrowWidth - min(phrase.Width(r.Answer), w/2)
+	room := w - c.statementColumn() - answerArrowWidth
+	answerText := c.keys.FitText(r.Answer, max(room-phrase.Width(r.Statement), room/2))
+	available := room - min(phrase.Width(answerText), w/2)
 	line := spans{
 		{padRight(phrase.Cut(sessionLabel(r), c.session), c.session), name},
 		{columnGap + padRight(txnLabel(r), c.txn) + columnGap, style.Dim},
-		{padRight(phrase.Cut(r.Statement, available), min(c.statement, available)), text},
-		{answerArrow, style.Dim}, {r.Answer, answer},
+		{padRight(c.cut(r.Statement, available), min(c.statement, available)), text},
+		{answerArrow, style.Dim}, {answerText, answer},
 	}
 	if r.Detail != "" {
-		line = append(line, span{columnGap + r.Detail, style.Dim})
+		text := c.keys.FitText(r.Detail, w-line.width()-len(columnGap))
+		line = append(line, span{columnGap + text, style.Dim})
 	}
 	return line
+}
+
+// cut shortens a statement to w cells: first its long keys and values, and then its end.
+func (c resultColumns) cut(statement string, w int) string {
+	fitted := c.keys.FitText(statement, w)
+	if fitted == statement {
+		return phrase.Cut(statement, w)
+	}
+	// A part of a fitted key could be any key.
+	return spans{{fitted, style.Text}}.cutAtWord(w).text()
 }
 
 // oneLine returns a result in a single row, with its detail cut at a word.
@@ -97,7 +115,7 @@ func (c resultColumns) oneLine(r *resultRow, w int) displayLine {
 // cells. Only the second statement may be cut, which the user has seen while it waited:
 //
 //	RECOVER n1 → replayed 9 log records; ann: GET bob → 5, after waiting
-func sharedLine(first, second *resultRow, w int) (line displayLine, fits bool) {
+func (c resultColumns) sharedLine(first, second *resultRow, w int) (line displayLine, fits bool) {
 	const minStatementWidth = 4 // as in "GET…"
 	answerOf := func(r *resultRow) spans {
 		return spans{{answerArrow, style.Dim}, {r.Answer, highlight(inkOf(r.Tone), !r.IsTrivial)}}
@@ -108,7 +126,7 @@ func sharedLine(first, second *resultRow, w int) (line displayLine, fits bool) {
 	if room < minStatementWidth || second.status.IsProblem() {
 		return displayLine{}, false
 	}
-	text = append(text, span{phrase.Cut(second.Statement, room), style.Text})
+	text = append(text, span{c.cut(second.Statement, room), style.Text})
 	return displayLine{spans: append(text, answerOf(second)...), isChanged: true}, true
 }
 
@@ -135,7 +153,7 @@ func (p *painter) lastResultLines(r resultRow, cols resultColumns, w, freeRows i
 	textPerRow := w - lossPerRow
 	// The statement gets what the reason leaves, but at least half a row.
 	if r.status.IsProblem() && r.Detail != "" && !isExplained {
-		r.Statement = phrase.Cut(r.Statement, max(rows*textPerRow-phrase.Width(r.Detail), w/2))
+		r.Statement = cols.cut(r.Statement, max(rows*textPerRow-phrase.Width(r.Detail), w/2))
 	}
 	unwrappedWidth := w + (rows-1)*textPerRow
 	if repair := detail.RepairOf(r.Result); repair != "" && strings.Contains(r.Detail, repair) {
@@ -144,8 +162,25 @@ func (p *painter) lastResultLines(r resultRow, cols resultColumns, w, freeRows i
 	if rows == 1 {
 		return []displayLine{cols.oneLine(&r, w)}
 	}
-	lines := newLines(cols.spans(&r, unwrappedWidth).wrap(w, cols.statementColumn(), rows))
+	lines := newLines(cols.wrap(&r, w, unwrappedWidth, rows))
 	lines[0].isChanged = r.IsNew
+	return lines
+}
+
+// wrap breaks a result into rows. A long key may leave much of a row empty, so if the last row is too
+// wide, the keys are cut further.
+func (c resultColumns) wrap(r *resultRow, w, unwrappedWidth, rows int) []spans {
+	lines := c.spans(r, unwrappedWidth).wrap(w, c.statementColumn(), rows)
+	for keyWidth := w - c.statementColumn(); keyWidth >= briefKeyWidth; keyWidth /= 2 {
+		if lines[len(lines)-1].width() <= w {
+			break
+		}
+		fitted := *r
+		fitted.Statement = c.keys.FitEach(r.Statement, keyWidth)
+		fitted.Answer = c.keys.FitEach(r.Answer, keyWidth)
+		fitted.Detail = c.keys.FitEach(r.Detail, keyWidth)
+		lines = c.spans(&fitted, unwrappedWidth).wrap(w, c.statementColumn(), rows)
+	}
 	return lines
 }
 

@@ -118,6 +118,7 @@ func (p *painter) resultLines(h int) (lines []displayLine, hidden int) {
 	p.ageReportedResults(done)
 	w := p.lineWidth()
 	cols := measureResults(slices.Concat(lastN(done, numMeasured), waiting), w)
+	cols.keys = p.sceneKeys()
 	lines = slices.Concat(cols.waitingLines(waiting, w), p.warningLines(), p.noticeLines())
 	if len(done)+len(waiting) == 0 {
 		lines = append(lines, p.howToBeginLines()...)
@@ -139,7 +140,7 @@ func (p *painter) resultLines(h int) (lines []displayLine, hidden int) {
 		// Only a statement of a transaction can have been unblocked.
 		mayShare := hasOneRow && last.Txn != ""
 		if i := slices.IndexFunc(done, resultRow.isNewClusterResult); i >= 0 && mayShare {
-			if shared, fits := sharedLine(&done[i], &last, w); fits {
+			if shared, fits := cols.sharedLine(&done[i], &last, w); fits {
 				lastLines[0] = shared
 				done = slices.Delete(done, i, i+1)
 			}

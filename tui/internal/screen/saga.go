@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
 	"conclave/tui/internal/detail"
@@ -34,7 +35,7 @@ func (p *painter) drawSaga(a canvas.Area) {
 	var steps []sagaBox
 	facts := p.facts()
 	for i := from; i < to; i++ {
-		steps = append(steps, sagaBox{&s.Steps[i], facts.SagaTexts[i], facts.SagaStatus[i]})
+		steps = append(steps, sagaBox{&s.Steps[i], facts.SagaTexts[i], facts.SagaStatus[i], p.sceneKeys()})
 	}
 	note := "run by " + s.Owner
 	if deadline := facts.SagaDeadline; deadline != "" {
@@ -71,12 +72,13 @@ type sagaBox struct {
 	*scene.SagaStep
 	detail.SagaStepText
 	status detail.Status
+	keys   *keyfit.Set // of the whole scene
 }
 
 // lines returns the text below the state, in w columns. The action takes one row.
 func (b sagaBox) lines(w int) (lines []span) {
 	if b.Action != "" {
-		lines = append(lines, span{spans{{b.Action, style.Text}}.cutAtWord(w).text(), style.Text})
+		lines = append(lines, span{spans{{b.keys.FitText(b.Action, w), style.Text}}.cutAtWord(w).text(), style.Text})
 	}
 	// A step that is running has neither: it may still get a compensation when it commits.
 	rest := span{b.Failure, inkOf(b.Tone)}
@@ -88,7 +90,7 @@ func (b sagaBox) lines(w int) (lines []span) {
 	if rest.Text == "" {
 		return lines
 	}
-	for _, text := range phrase.Break(rest.Text, w) {
+	for _, text := range phrase.Break(b.keys.FitEach(rest.Text, w), w) {
 		lines = append(lines, span{text, rest.Ink})
 	}
 	return lines
@@ -101,7 +103,7 @@ func (b sagaBox) draw(a canvas.Area, hasStateOnBorder bool) {
 	}
 	inside := inset(a.Box(frame, ink), edgeWidth)
 	title := fmt.Sprintf(" %d  %s on %s ", b.Number, b.Key, b.Node)
-	inset(a, cornerWidth).Put(0, 0, title, style.Strong)
+	inset(a, cornerWidth).Put(0, 0, b.keys.FitText(title, a.W-2*cornerWidth), style.Strong)
 	lines := b.lines(inside.W)
 	if hasStateOnBorder {
 		inset(a, cornerWidth).Put(0, a.H-1, padded(b.State), ink)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/internal/engineapi/hooktype"
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
 	"conclave/tui/layout"
@@ -72,6 +73,8 @@ type painter struct {
 	s  *scene.Scene
 	ui *UI
 	st *style.Styles
+
+	keys *keyfit.Set // caches sceneKeys
 
 	goodBand style.Ink // highlights a commit: BandGood, or BandAccent in PaintWithoutBandGood
 	// decidingInk is that of the record that decides: Good in bold, or Good in PaintWithoutBandGood.

@@ -112,6 +112,39 @@ func (ss spans) wrap(w, indent, limit int) []spans {
 	return append(lines, slices.Clip(all[start:]))
 }
 
+// breakInto is like wrap without a limit, for keys and values that must be read exactly. It breaks
+// after a space, or else within a word that is wider than a line. Its cost is linear in the text.
+func (ss spans) breakInto(w, indent int) (lines []spans) {
+	var line spans
+	x := 0
+	for _, s := range ss {
+		for text := s.Text; text != ""; {
+			head := phrase.Head(text, w-x)
+			if len(head) == len(text) {
+				line = append(line, span{text, s.Ink})
+				x += phrase.Width(text)
+				break
+			}
+			wordStart := strings.LastIndexByte(text[:len(head)+1], ' ') + 1
+			// The word begins a new line, unless even that would not hold it.
+			ofNextLine := len(phrase.Head(text[wordStart:], w-indent))
+			rest := text[wordStart+ofNextLine:]
+			fitsNextLine := rest == "" || rest[0] == ' ' || strings.Contains(text[wordStart:][:ofNextLine], " ")
+			if fitsNextLine && (wordStart > 0 || x > indent) {
+				head = text[:wordStart]
+			} else if head == "" && x <= indent {
+				// Not even one character fits.
+				head = text[:phrase.FirstLen(text)]
+			}
+			lines = append(lines, append(line, span{strings.TrimRight(head, " "), s.Ink}))
+			line = spans{{strings.Repeat(" ", indent), s.Ink}}
+			x = indent
+			text = text[len(head):]
+		}
+	}
+	return append(lines, line)
+}
+
 // leadingWords returns the whole words at the start of text that fit in w cells, or "".
 func leadingWords(text string, w int) string {
 	end := len(phrase.Head(text, w))

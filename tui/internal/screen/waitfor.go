@@ -113,6 +113,7 @@ func drawWaitList(a canvas.Area, g *detail.WaitGraph) {
 	body := drawGraphTitle(a, g, len(path))
 	// The last format is the narrowest.
 	format := graphFormats[len(graphFormats)-1]
+	format.keys = keysOfGraph(g)
 	var text spans
 	for i := range path {
 		t, next := &path[i], &path[(i+1)%len(path)]

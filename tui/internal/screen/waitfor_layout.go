@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
 	"conclave/tui/style"
@@ -29,11 +30,14 @@ type graphFormat struct {
 	nameWidth, keyWidth int
 	isBrief             bool // "✗" for "✗ victim", and "n2" for "at n2"
 	hasOnlyArcs         bool // arcs need less width than arrows, and more rows
+
+	keys *keyfit.Set // of the whole graph
 }
 
 // graphFormats is in order of preference.
 var graphFormats = []graphFormat{
-	{nameWidth: 20, keyWidth: 24},
+	{nameWidth: 20, keyWidth: unlimited},
+	{nameWidth: 20, keyWidth: keyfit.MaxShort},
 	{nameWidth: 12, keyWidth: 12, isBrief: true},
 	{nameWidth: 12, keyWidth: 12, isBrief: true, hasOnlyArcs: true},
 	{nameWidth: 7, keyWidth: 6, isBrief: true},
@@ -56,11 +60,7 @@ func (f graphFormat) boxText(t *detail.WaitNode) spans {
 
 // request formats the mode and the key of a wait, as in "X(bob)".
 func (f graphFormat) request(w *detail.WaitEdge) string {
-	key := phrase.Cut(w.Key, f.keyWidth)
-	// The keys of a SQL table's rows differ only at their end.
-	if key != w.Key && strings.Contains(w.Key, "/") {
-		key = "…" + phrase.Tail(w.Key, f.keyWidth-ellipsisWidth)
-	}
+	key := f.keys.FitBetween(w.Key, f.keyWidth, max(f.keyWidth, briefKeyWidth))
 	// An edge of a precedence graph has no mode, and the mode of a wait may be unknown.
 	if w.Mode == "" {
 		return key
@@ -96,7 +96,7 @@ type waitBox struct {
 type waitArc struct {
 	waiters, blockers []int // indexes of boxes
 	first, last       int   // the outermost of those
-	label             string
+	key, label        string
 	isOver            bool // an abort has ended the waits
 	isOnCycle         bool
 	ink               style.Ink
@@ -141,10 +141,12 @@ const minBoxAndGap = 8
 // fitGraph returns the layout of as many transactions as fit in w columns and h rows. It returns
 // nil if the cycle does not fit, or not even one wait.
 func fitGraph(g *detail.WaitGraph, w, h int) *graphLayout {
+	keys := keysOfGraph(g)
 	// A wait needs two transactions.
 	for n := min(len(g.Txns), w/minBoxAndGap); n >= max(g.CycleLen, 2); n-- {
 		order := orderTxns(g, n)
 		for _, format := range graphFormats {
+			format.keys = keys
 			l := &graphLayout{graph: g, format: format}
 			l.connect(order)
 			isPlaced := len(order) > 1 && l.placeBoxes(w) && l.placeArcs()
@@ -154,6 +156,15 @@ func fitGraph(g *detail.WaitGraph, w, h int) *graphLayout {
 		}
 	}
 	return nil
+}
+
+func keysOfGraph(g *detail.WaitGraph) *keyfit.Set {
+	return keyfit.Lazy(func() (keys []string) {
+		for i := range g.Waits {
+			keys = append(keys, g.Waits[i].Key)
+		}
+		return keys
+	})
 }
 
 // orderTxns orders the first n transactions so that many waits are between neighbours, and lead to
@@ -242,7 +253,7 @@ func (l *graphLayout) connect(order []*detail.WaitNode) {
 				continue
 			}
 			arc := &waitArc{
-				waiters: []int{waiter}, label: l.format.label(w),
+				waiters: []int{waiter}, key: w.Key, label: l.format.label(w),
 				isOver: w.IsOver, isOnCycle: isOnCycle(l.graph, w), ink: waitInk(l.graph, w),
 			}
 			if k := slices.IndexFunc(own, arc.looksLike); k >= 0 {
@@ -272,7 +283,8 @@ func (l *graphLayout) attachArcs() {
 }
 
 func (arc *waitArc) looksLike(other *waitArc) bool {
-	return arc.label == other.label &&
+	return arc.key == other.key &&
+		arc.label == other.label &&
 		arc.isOver == other.isOver &&
 		arc.isOnCycle == other.isOnCycle
 }

@@ -9,7 +9,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol/timestamp"
-	"conclave/internal/text/phrase"
+	"conclave/internal/text/keyfit"
 	"conclave/repl/lang"
 )
 
@@ -81,7 +81,7 @@ func txnOnNode(c *engine.Cluster, node string) (txn uint64, relation string) {
 
 // txnOfKey returns the transaction that holds a key, or else last wrote it.
 func txnOfKey(c *engine.Cluster, key string) (txn uint64, relation string) {
-	quoted := phrase.Cut(lang.Quote(key), 60)
+	quoted := keyfit.Alone(lang.Quote(key))
 	locks, _ := c.LockViews("")
 	for _, l := range locks {
 		if l.Key == key {

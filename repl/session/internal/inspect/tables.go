@@ -10,6 +10,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/sessionapi/walrows"
 	"conclave/internal/text/phrase"
 	"conclave/repl/explain"
 	"conclave/repl/lang"
@@ -126,6 +127,7 @@ func (in *Inspector) Wal(call *stmt.Call, st lang.Wal) *result.Error {
 			stmt.OrAbsent(phrase.Txn(v.Txn)), v.Synced, v.Forced, stmt.OrAbsent(v.Detail))
 	}
 	markUncommitted(t, uncommitted)
+	walrows.Attach(t, views)
 	call.Note(unappliedNotes(views)...)
 	if len(views) > 0 {
 		call.Note(noteOnSites(in.Cluster))

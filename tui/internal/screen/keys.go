@@ -1,0 +1,113 @@
+package screen
+
+import (
+	"slices"
+	"strings"
+
+	"conclave/internal/text/keyfit"
+	"conclave/internal/text/kvtext"
+	"conclave/internal/text/phrase"
+	"conclave/repl/lang"
+	"conclave/repl/result"
+	"conclave/tui/internal/detail"
+)
+
+// A scene has whole keys, and only drawing cuts them (package keyfit). Each key is told from all the
+// others of the scene, because the reader compares a card with its neighbours, and with the results.
+
+// sceneKeys returns the keys of the scene. The long values of its statements count as keys too.
+func (p *painter) sceneKeys() *keyfit.Set {
+	if p.keys == nil {
+		p.keys = keyfit.Lazy(p.listKeys)
+	}
+	return p.keys
+}
+
+func (p *painter) listKeys() []string {
+	s := p.s
+	keys := slices.Concat(s.Step.Focus.Keys, detail.LongKeysOf(&s.Step))
+	for i := range s.Nodes {
+		n := &s.Nodes[i]
+		for k := range n.Keys {
+			keys = append(keys, n.Keys[k].Name)
+		}
+		for _, l := range n.Locks {
+			keys = append(keys, l.Key)
+		}
+	}
+	for _, w := range s.WaitFor {
+		keys = append(keys, w.Key)
+	}
+	if s.Saga != nil {
+		for _, step := range s.Saga.Steps {
+			keys = append(keys, step.Key)
+		}
+	}
+	for _, r := range s.Step.Results {
+		keys = slices.AppendSeq(keys, keyfit.LongWords(r.Statement))
+	}
+	for i := range s.Sessions {
+		keys = slices.AppendSeq(keys, keyfit.LongWords(s.Sessions[i].Statement))
+	}
+	return keys
+}
+
+// briefKeyWidth is the width to which a path is cut where a row must hold much else.
+const briefKeyWidth = 10
+
+// fitKey returns a key as the card shows it. A long key is never wrapped. If it has to be cut at all,
+// it leaves room for what follows it, unless that needs more than half of the row.
+func (c *card) fitKey(key string, cellsAfter int) string {
+	if !keyfit.IsLong(key) || phrase.Width(key) < c.textWidth {
+		return key
+	}
+	// A wrapped line has an indent of up to two cells, and a sign follows the key.
+	const margin = 3
+	widest := max(c.textWidth-margin, briefKeyWidth)
+	if w := c.textWidth - cellsAfter; w >= max(c.textWidth/2, briefKeyWidth) {
+		return c.keys.FitBetween(key, min(w, widest), widest)
+	}
+	return c.keys.Fit(key, widest)
+}
+
+// fitKeysIn applies fitKey to the long keys of a text, each of which the rest of its word follows.
+func (c *card) fitKeysIn(text string) string {
+	return c.keys.Replace(text, func(key string) string {
+		_, after, _ := strings.Cut(text, key)
+		restOfWord, _, _ := strings.Cut(after, " ")
+		return c.fitKey(key, phrase.Width(restOfWord)+len("  "))
+	})
+}
+
+// briefKey is like fitKey, for a wording that has only one row. It also cuts a short path.
+func (c *card) briefKey(key string, cellsAfter int) string {
+	switch {
+	case keyfit.IsLong(key):
+		w := max(c.textWidth-cellsAfter, c.textWidth/3, briefKeyWidth)
+		return c.keys.FitBetween(key, w, max(w, keyfit.MaxShort))
+	case keyfit.IsPath(key):
+		return c.keys.FitBetween(key, max(briefKeyWidth, c.textWidth/3), keyfit.MaxShort)
+	}
+	return key
+}
+
+// cutKey fits a key to w cells, and reports whether enough is left to recognize it.
+func (c *card) cutKey(key string, w int) (cut string, isReadable bool) {
+	const minWidth = 4
+	if w < minWidth {
+		return key, false
+	}
+	return c.keys.TryFit(key, w)
+}
+
+// readableLines is ResultLines without the backslashes before double quotes. HELP keeps them,
+// because it explains them.
+func readableLines(r *result.Result, width int) []string {
+	lines := ResultLines(r, width)
+	if _, isHelp := r.Stmt.(lang.HelpOn); !isHelp {
+		for i := range lines {
+			lines[i] = kvtext.Requote(lines[i])
+		}
+	}
+	return lines
+}
