@@ -5,8 +5,10 @@ import (
 	"strings"
 
 	"conclave/engine/view"
+	"conclave/internal/engineapi/errcode"
 	"conclave/internal/server/database"
 	"conclave/internal/sessionapi/live"
+	"conclave/internal/sql/sqlerr"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -49,7 +51,7 @@ func (s *connSession) List(st database.ListedStatement) {
 	case st.Err != nil:
 		r.Status = session.Failed
 		message := strings.TrimSpace(st.Err.What + " " + st.Err.Detail)
-		r.Error = &session.Error{Code: cmp.Or(st.Err.Code, st.Err.State), State: st.Err.State, Message: message}
+		r.Error = &session.Error{Code: listedCode(st.Err), State: st.Err.State, Message: message}
 	case st.Tag == "COMMIT":
 		r.Outcome = view.OutcomeCommitted
 		r.CommitTS = st.CommitTS
@@ -59,6 +61,15 @@ func (s *connSession) List(st database.ListedStatement) {
 		r.Outcome = "rolledback"
 	}
 	s.listSQL(r)
+}
+
+// listedCode returns the code of which the list makes an error's answer. TYPE is also the code of every SQLSTATE
+// without one of its own, such as that of a failed transaction, so the list says only "error".
+func listedCode(err *sqlerr.Error) string {
+	if err.Code == "" || err.Code == errcode.Type {
+		return "ERROR"
+	}
+	return err.Code
 }
 
 // list passes on a result that the terminal shows. A result that the server has made up names no session.
