@@ -21,7 +21,7 @@ const (
 	// MaxShort is the width of the longest key that is never cut within a sentence or a label.
 	MaxShort = 24
 	// minWidth is the least width to which a key is cut within a sentence or a label.
-	minWidth = 12
+	minWidth = 8
 )
 
 const ellipsis = "…"

@@ -102,7 +102,9 @@ func (s *Set) Wordings(labels []string) (wordings []string, hasLongKey bool) {
 		narrowest := s.FitEach(label, minWidth)
 		if narrowest != label {
 			hasLongKey = true
-			wordings = append(wordings, s.FitEach(label, Width), s.FitEach(label, MaxShort))
+			for _, w := range []int{Width, MaxShort, 2 * minWidth} {
+				wordings = append(wordings, s.FitEach(label, w))
+			}
 		}
 		wordings = append(wordings, narrowest)
 	}
