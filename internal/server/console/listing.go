@@ -43,6 +43,9 @@ func (c *console) listSQL(r *session.Result) {
 
 // List implements database.Session.
 func (s *connSession) List(st database.ListedStatement) {
+	if s.language.observe == nil {
+		return
+	}
 	r := &session.Result{Session: s.name, Statement: st.Text, Stmt: lang.Select{}, Status: session.OK}
 	if st.Txn != 0 {
 		r.Txn = phrase.Txn(st.Txn)

@@ -160,6 +160,7 @@ func (c *connection) handleExecute(m *pgproto3.Execute) *sqlerr.Error {
 	if err := c.startStatement(); err != nil {
 		return err
 	}
+	st := p.Statement // the end of a transaction clears its portals
 	result, err := c.sql.ExecutePortal(p, int(int32(m.MaxRows)))
 	if err = c.endStatement(err); err != nil {
 		c.withdrawBind(p, err)
@@ -171,7 +172,7 @@ func (c *connection) handleExecute(m *pgproto3.Execute) *sqlerr.Error {
 	if result.Tag == "" {
 		c.send(&pgproto3.PortalSuspended{})
 	} else {
-		c.db.ListSuccess(p.Statement, result.Tag)
+		c.db.ListSuccess(st, result.Tag)
 		c.sendTag(result.Tag)
 	}
 	return nil

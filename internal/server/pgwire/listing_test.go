@@ -32,8 +32,11 @@ func TestDashboardGetsEveryStatementOnce(t *testing.T) {
 		SET lock_timeout = 0 => SET
 		GET k => ~
 		CONCLAVE RESET => ok`)
-	if _, err := c.PgConn().ExecParams(c.ctx, "SHOW timezone", nil, nil, nil, nil).Close(); err != nil {
-		t.Fatal(err)
+	// These use the extended protocol.
+	for _, sql := range []string{"BEGIN", "SHOW timezone", "COMMIT"} {
+		if _, err := c.PgConn().ExecParams(c.ctx, sql, nil, nil, nil, nil).Close(); err != nil {
+			t.Fatal(err)
+		}
 	}
 
 	cluster.Lock()
@@ -48,7 +51,9 @@ SELEC 42601
 SET lock_timeout = 0
 T6 GET k
 CONCLAVE RESET
-SHOW timezone`
+BEGIN
+SHOW timezone
+COMMIT committed`
 	if got := strings.Join(listed, "\n"); got != want {
 		t.Errorf("the dashboard got:\n%s\nwant:\n%s", got, want)
 	}
