@@ -60,7 +60,7 @@ func (b *sceneBuilder) addResults(step *detail.Step) {
 // resultRow formats r. isNew means that r is a result of the latest step.
 func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) {
 	row.Session = sanitize(r.Session)
-	row.Statement = sanitizeTo(strings.ReplaceAll(r.Statement, "\n", " "), maxDetailLen)
+	row.Statement = sanitizeSentence(strings.ReplaceAll(r.Statement, "\n", " "), maxDetailLen)
 	named := b.driver.withTxnNames(r)
 	row.Answer, row.status = answerOf(named)
 	row.Detail = b.resultDetail(named)
@@ -153,7 +153,7 @@ func (b *sceneBuilder) resultDetail(r *session.Result) string {
 		// The script or a warning says how to go on, so omit the advice.
 		// The message ends with the advice.
 		causeLen := len(r.Error.Message) - len(r.Error.Advice)
-		cause := sanitizeTo(r.Error.Message[:max(causeLen, 0)], maxDetailLen)
+		cause := sanitizeSentence(r.Error.Message[:max(causeLen, 0)], maxDetailLen)
 		// The warning names no fault.
 		if diagnosis := repair.TextOf(r.Error); isTyped && diagnosis != "" {
 			return strings.TrimSpace(cause) + " " + diagnosis
@@ -165,7 +165,7 @@ func (b *sceneBuilder) resultDetail(r *session.Result) string {
 	// statement. A script's statement needs no confirmation, and a table is one already.
 	if saysOnlyOK := text == "" && isPlainSuccess(r); saysOnlyOK && isTyped && !isTableResult(r) {
 		if summary := repl.Summary(r); summary != r.Statement {
-			return sanitizeTo(summary, maxDetailLen)
+			return sanitizeSentence(summary, maxDetailLen)
 		}
 	}
 	return text
