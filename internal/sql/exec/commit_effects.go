@@ -11,7 +11,8 @@ import (
 
 // A finished statement tells the catalog what it has done to each table, so that COMMIT can find the
 // conflicts that the store does not see (catalog/conflicts.go). The effects follow from the keys that the
-// statement has written. So two changes of an empty table, or of different columns, both commit.
+// statement has written. So the catalog finds no conflict between two changes of an empty table, or of
+// different columns. The store still finds one if both write the descriptor.
 
 // recordWrites reports the row writes of an INSERT, UPDATE, DELETE or COPY.
 func (r *Executor) recordWrites() {
