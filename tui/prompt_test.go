@@ -307,7 +307,7 @@ func TestPlayedRunEqualsREPL(t *testing.T) {
 		plainReader := input.NewPrompt()
 		for line := randomSetups[int(seed)%len(randomSetups)]; len(lines) < 12; line = randomLine(r) {
 			lines = append(lines, line)
-			// An Enter below is an empty line if the statement has already ended.
+			// The dashboard may count the Enter that finishes a statement early as an empty line.
 			for plainReader.NumLines() < s.m.prompt.reader.NumLines() {
 				plainReader.Add("")
 			}

@@ -158,6 +158,7 @@ func TestMarksOnCrowdedCards(t *testing.T) {
 			run.runAndCheckMarks(randomLine(r, []string{
 				"BEGIN; [30 MSET a# 0 k# 0 t# 0]; COMMIT; [13 MSET a1 # k1 # t1 #]; [9 INCR k#]",
 			}))
+			run.runAndCheckMarks(randomLine(r, []string{"[9 open#: BEGIN ON n1]"}))
 			for i := range 40 {
 				line := randomLine(r, []string{run.crowdedLine(i)})
 				run.runAndCheckMarks(line)

@@ -19,6 +19,7 @@ import (
 // files inspect*_test.go, it knows nothing of how a card is built.
 type frameRun struct {
 	*randomRun
+	records        []engine.RecordView // of all nodes, at the latest frame
 	decisions      map[decision]string // where each was first shown
 	hasOverwritten bool                // a card has shown an entry that a new leader has replaced
 }
@@ -30,6 +31,9 @@ type decision struct {
 }
 
 var (
+	// Each of these keys has at most one writer in a run.
+	disturbedKeys = []string{"b0", "b1", "l0", "l1", "u0", "u1"}
+
 	frameSetups = []string{
 		"CLUSTER REPLICAS 3; SET sync 1ms",
 		"SET sync 1ms; SET protocol {two-phase / basic}",
@@ -67,13 +71,15 @@ func TestEveryFrameIsTrue(t *testing.T) {
 func TestEveryFrameIsTrueAcrossALeaderChange(t *testing.T) {
 	t.Parallel()
 	hasOverwritten := false
-	for _, commit := range []string{"PUT b1 1", "MSET b1 1 l1 1"} {
+	for _, writes := range []string{"PUT b1 1", "MSET b1 1 l1 1"} {
 		for _, fault := range []string{"PARTITION n1", "KILL n1"} {
 			// n1 leads the range of b1, which has the transaction record.
 			for delay := range testsize.Pick(4, 12) {
 				run := newFrameRun(t, delay)
-				run.enter("CLUSTER REPLICAS 3; SET sync 1ms; [3 PUT a 0]; USE w ON n2")
-				run.start(commit)
+				run.enter("CLUSTER REPLICAS 3; SET sync 1ms; [3 PUT a 0]")
+				// The coordinator is on the leader's node, or on another.
+				run.enter(fmt.Sprintf("BEGIN ON n%d; %s", 1+delay%2, writes))
+				run.start("COMMIT")
 				run.stepUntil(func() bool { return run.isInFlightTo("n1", view.MsgDecide, view.MsgOnePhase) })
 				run.step(3 * delay)
 				run.start("x: " + fault)
@@ -115,17 +121,18 @@ func (run *frameRun) isInFlightTo(node string, kinds ...string) bool {
 	})
 }
 
-// A statement can change the disk of a node that is down, also when it runs later.
-func TestCardOfADownNodeFollowsItsDisk(t *testing.T) {
+// Statements can change the disk, the crash points and the ranges of a node that is down.
+func TestCardOfADownNodeIsCurrent(t *testing.T) {
 	t.Parallel()
 	for _, change := range []string{
-		"CORRUPT n1 8", "RECOVER n1; PUT a 1; KILL n1",
+		"CORRUPT n1 8", "AFTER 1ms CORRUPT n1 8; ADVANCE 2ms", "RECOVER n1; PUT a 1; KILL n1",
+		"KILL n1 AT vote.sent",
 	} {
 		run := newFrameRun(t, 0)
 		run.enter("[9 PUT a #]; KILL n1")
-		before := run.last.Nodes[0].Log
+		before := describeCard(run.last, run.last.Nodes[0])
 		run.enter(change)
-		run.equal("the log is as before", slices.Equal(withoutMarks(run.last.Nodes[0].Log), withoutMarks(before)), false)
+		run.equal("the card has changed", describeCard(run.last, run.last.Nodes[0]) != before, true)
 		for _, rows := range []int{6, 2, 20} {
 			run.room.Rows = rows
 			run.checkFrame()
@@ -202,9 +209,14 @@ func (run *frameRun) commitWithFaults(number int) {
 func (run *frameRun) checkFrame() {
 	run.last = run.d.Scene(run.room)
 	run.checkCache()
+	run.records = nil
+	for _, n := range run.last.Nodes {
+		log, _ := run.d.sess.Cluster().Records(n.Name, 0)
+		run.records = append(run.records, log...)
+	}
 	for i := range run.last.Nodes {
 		n := &run.last.Nodes[i]
-		log, _ := run.d.sess.Cluster().Records(n.Name, 0)
+		log := where(run.records, func(r engine.RecordView) bool { return r.Node == n.Name })
 		for _, phase := range detail.FactsOf(&run.last.Step).Nodes[n.Name].Phases {
 			run.checkPhase(n.Name, phase, log)
 		}
@@ -254,25 +266,19 @@ func (run *frameRun) noteDecisions(n *scene.Node) {
 		}
 	}
 	for _, k := range n.Keys {
-		if txn := run.writerOf(k.Name); txn != 0 && k.Versions != nil {
+		// At a breakpoint, a node may have a version whose record it has yet to append.
+		if txn := run.writerOf(k.Name); isOneOf(k.Name, disturbedKeys...) && k.Versions != nil && txn != 0 {
 			note(txn, "COMMITTED", k)
 		}
 	}
 }
 
-// writerOf returns the only transaction that has logged a write of a key, or else 0.
+// writerOf returns the transaction that has logged a write of one of disturbedKeys.
 func (run *frameRun) writerOf(key string) uint64 {
-	c := run.d.sess.Cluster()
-	var writers []uint64
-	for _, node := range c.NodeNames() {
-		log, _ := c.Records(node, 0)
-		for _, r := range log {
-			if slices.ContainsFunc(view.Items(r.Payload.Writes), func(w view.Write) bool { return w.Key == key }) {
-				writers = append(writers, r.Txn)
-			}
-		}
+	writesKey := func(r engine.RecordView) bool {
+		return slices.ContainsFunc(view.Items(r.Payload.Writes), func(w view.Write) bool { return w.Key == key })
 	}
-	return onlyIf(len(distinct(writers)) == 1, lastOf(writers))
+	return find(run.records, writesKey).Txn
 }
 
 // checkDecisions repairs the cluster, and compares the decisions that were shown with its data.
@@ -283,7 +289,7 @@ func (run *frameRun) checkDecisions() {
 	run.enter("y: RECOVER ALL; ADVANCE 1s; SCAN")
 	c := run.d.sess.Cluster()
 	hasCommitted := map[uint64]bool{}
-	for _, key := range []string{"a", "b0", "b1", "l0", "l1", "u0", "u1"} {
+	for _, key := range append([]string{"a"}, disturbedKeys...) {
 		for _, v := range c.VersionViews(key) {
 			hasCommitted[v.Txn] = true
 		}
@@ -300,7 +306,8 @@ func (run *frameRun) checkDecisions() {
 // checkPhase compares a node's phase in the subject with the node's log.
 func (run *frameRun) checkPhase(node string, phase detail.RolePhase, log []engine.RecordView) {
 	c, txn := run.d.sess.Cluster(), run.last.Step.Subject
-	log = where(log, func(r engine.RecordView) bool { return r.Txn == txn && r.Type != view.RecordEnd })
+	isOfTxn := func(r engine.RecordView) bool { return r.Txn == txn && r.Type != view.RecordEnd }
+	log = where(log, isOfTxn)
 	isDurable := func(r engine.RecordView) bool { return r.Synced && !r.Uncommitted }
 	has := func(records []engine.RecordView, types ...string) bool {
 		return slices.ContainsFunc(records, func(r engine.RecordView) bool { return isOneOf(r.Type, types...) })
@@ -321,6 +328,8 @@ func (run *frameRun) checkPhase(node string, phase detail.RolePhase, log []engin
 		isOwn := func(r engine.RecordView) bool { return r.Range == "" }
 		if own := where(log, isOwn); has(own, "COMMIT") {
 			agrees = (state == "COMMITTED") == has(where(own, isDurable), "COMMIT")
+		} else if ofAllNodes := where(run.records, isOfTxn); state == "COMMITTED" && ofAllNodes != nil {
+			agrees = has(where(ofAllNodes, isDurable), "COMMIT", "COMMITTED")
 		}
 	case state == "PREPARED":
 		// A follower applies an entry only when it learns that the entry is committed.
