@@ -126,7 +126,7 @@ func (b *sceneBuilder) nodeFacts(
 		isWritten[w.Key] = true
 		facts.Writes = append(facts.Writes, detail.Write{
 			Key: formatData(w.Key), Value: formatStored(w.Key, w.Value, maxDetailLen),
-			InRecord: sanitize(recordtext.Write(b.loggedWrite(w, s.ID))),
+			InRecord: b.describeWrite(w, s.ID),
 			IsDelete: w.Deleted, IsLeader: leads(w.Key),
 		})
 	}

@@ -241,6 +241,7 @@ func (b *sceneBuilder) addRaftView(s *scene.Scene) {
 	if b.actionHasEvents() {
 		cache.raftViewAction = b.driver.action
 	}
+	b.refitRaftKeys(g)
 	s.Raft = &scene.Raft{Table: rafttable.Table{Raft: *g, Now: time.Duration(b.now)}}
 	before := cache.raftViewAction.before
 	if before != nil && before.Raft != nil && before.Raft.Table.Range == g.Range {
