@@ -184,3 +184,18 @@ func TestResultListOfAServerStandsStill(t *testing.T) {
 	o.run("ann: PUT joe 7").press("home", "enter").shows("has been replaced")
 	o.press("esc", "esc", "@", "enter").shows("─ T1 ─").press("esc", "home", "enter").shows("has been replaced")
 }
+
+func TestResultListTellsLongKeysApart(t *testing.T) {
+	s := newHarness(t, "", 80, 24)
+	for _, id := range []string{"00041", "00042"} {
+		s.paste("PUT https://example.com/a/long/path/to/all/users/" + id + "/settings/email " + strings.Repeat("я", 900) + "\n")
+	}
+	s.press("@").shows("00041", "00042")
+	s.press("esc").paste("CPUT " + strings.Repeat("日", 300) + " 1 2\n")
+	rows, _ := s.m.resultList.log.Rows()
+	for _, r := range rows {
+		if text := r.Statement + r.Answer + r.Detail; len(text) > 400 {
+			t.Errorf("a row has %d bytes: %s", len(text), text)
+		}
+	}
+}

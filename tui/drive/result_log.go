@@ -12,6 +12,9 @@ import (
 // This file keeps state.resultLog, which has a row for each final result of the transcript. The
 // transcript holds whole results, and so only the latest few.
 
+// maxRowBytes limits the statement, the answer and the detail of a row together.
+const maxRowBytes = 400
+
 // Results implements player.ResultLister.
 func (p linePlayer) Results() resultlog.Log { return p.d.resultLog }
 
@@ -20,8 +23,8 @@ func (linePlayer) FormatResult(r *session.Result) resultlog.Row {
 	var row resultRow
 	row.Session = sanitize(r.Session)
 	// A client's SQL may have several lines, and be indented.
-	words := strings.Fields(firstRunes(r.Statement, maxErrorLen))
-	row.Statement = sanitizeTo(strings.Join(words, " "), maxDetailLen)
+	words := strings.Fields(firstRunes(r.Statement, 2*maxRowBytes))
+	row.Statement = sanitizeSentence(strings.Join(words, " "), maxDetailLen)
 	row.Answer, row.status = answerOf(r)
 	row.Detail = answerDetail(r)
 	row.IsTrivial = r.Begun != nil || isPlainSuccess(r)
@@ -34,10 +37,25 @@ func (linePlayer) FormatResult(r *session.Result) resultlog.Row {
 func logRowOf(row resultRow, r *session.Result) resultlog.Row {
 	logged := resultlog.Row{Result: row.Result, Status: row.status, IsFailure: r.Error != nil}
 	logged.Tone = row.status.Tone()
+	logged.Advice = ""
+	// The statement and the detail share what the answer leaves. Either gets at least half of that.
+	logged.Answer = cutToBytes(row.Answer, maxRowBytes/4)
+	room := maxRowBytes - len(logged.Answer)
+	logged.Statement = cutToBytes(row.Statement, max(room-len(row.Detail), room/2))
+	logged.Detail = cutToBytes(row.Detail, room-len(logged.Statement))
 	if focus.IsPartOfTxn(r.Stmt) {
 		logged.TxnID = focus.ParseTxn(r.Txn)
 	}
 	return logged
+}
+
+// cutToBytes returns at most n bytes of text, including an ellipsis if it is cut.
+func cutToBytes(text string, n int) string {
+	const ellipsis = "…"
+	if len(text) <= n {
+		return text
+	}
+	return strings.ToValidUTF8(text[:n-len(ellipsis)], "") + ellipsis
 }
 
 // trackClusterInLog applies a BACK or a new cluster to the log. journalLen is the length of the

@@ -146,7 +146,7 @@ func (p *painter) filteredLines(o *Overlay, w int) ([]displayLine, searchResult)
 	found := searchResult{filter: o.filter.Text, numOmitted: o.numOmitted}
 	switch o.Kind {
 	case AllResults:
-		return o.results.layOut(o.filter.Text, w)
+		return o.results.layOut(o.filter.Text)
 	case NodeLog:
 		shown.Records = keepMatching(o.Records, q, recordTexts)
 		found.noun = "record"

@@ -107,12 +107,9 @@ func (p *painter) drawOverlay(o *Overlay) {
 	for y, line := range v.Visible() {
 		spans(line).put(text, overlayInset-markCell, len(box.headings)+y)
 	}
-	if line := o.cursorLine(); line >= 0 {
-		// The cursor is no part of the content, which the viewport would measure again at each move.
-		y := len(box.headings) + line - v.YOffset
-		text.Put(overlayInset-markCell, y, changeMark, style.Accent)
-		head := o.results.lines[line].spans[:rowHeadSpans]
-		head.in(style.BandAccent).put(text, overlayInset, y)
+	if o.results != nil {
+		x := overlayInset - markCell
+		drawResultRows(text.In(canvas.Rect{X: x, W: text.W - x, H: text.H}), o)
 	}
 	position := ""
 	if total := v.TotalLineCount(); total > v.Height {
@@ -143,6 +140,7 @@ func (p *painter) feedbackLines() (lines []displayLine) {
 		isOld := func(r resultRow) bool { return !r.IsNew }
 		rows := lastN(slices.DeleteFunc(append(done, waiting...), isOld), maxRows)
 		cols := measureResults(rows, w)
+		cols.keys = p.sceneKeys()
 		for i := range rows {
 			lines = append(lines, cols.oneLine(&rows[i], w))
 		}

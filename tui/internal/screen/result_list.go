@@ -4,7 +4,9 @@ import (
 	"slices"
 	"strconv"
 
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
+	"conclave/tui/canvas"
 	"conclave/tui/internal/detail"
 	"conclave/tui/internal/resultlog"
 	"conclave/tui/scene"
@@ -25,11 +27,9 @@ type resultList struct {
 	rows       []resultlog.Row // those of the waiting sessions come last, and have no Number
 	numDropped int
 
-	// The last layout is kept, because thousands of rows take milliseconds.
+	// matches has the index in rows of each row that passes filter. It is nil until the first search.
+	matches []int
 	filter  string
-	width   int
-	matches []int // the index in rows of each line
-	lines   []displayLine
 }
 
 // ResultsOverlay returns the list of the rows of log, and of the sessions that wait in s. Its last
@@ -84,18 +84,14 @@ func (l *resultList) title() string {
 	return title
 }
 
-// layOut returns a line of w cells for each row that matches filter.
-func (l *resultList) layOut(filter string, w int) ([]displayLine, searchResult) {
+// layOut returns a blank line for each row that matches filter. Formatting thousands of rows would
+// make the user wait, so drawResultRows formats only those that the viewport shows.
+func (l *resultList) layOut(filter string) ([]displayLine, searchResult) {
 	if l == nil {
 		// Package panel lets a program build an overlay of any Kind.
 		return nil, searchResult{}
 	}
-	if l.filter != filter || l.width != w {
-		l.filter = filter
-		l.width = w
-		l.findMatches()
-		l.formatMatches()
-	}
+	l.search(filter)
 	found := searchResult{
 		filter: filter, noun: "result", numMatches: len(l.matches), numSearched: len(l.rows),
 		numOmitted: l.numDropped,
@@ -106,12 +102,17 @@ func (l *resultList) layOut(filter string, w int) ([]displayLine, searchResult) 
 	case found.isInVain():
 		return found.noMatchLines(), found
 	}
-	return l.lines, found
+	return make([]displayLine, len(l.matches)), found
 }
 
-func (l *resultList) findMatches() {
-	q := parseQuery(l.filter)
-	l.matches = nil
+// search brings matches up to date.
+func (l *resultList) search(filter string) {
+	if l.matches != nil && l.filter == filter {
+		return
+	}
+	q := parseQuery(filter)
+	l.filter = filter
+	l.matches = []int{}
 	for i := range l.rows {
 		r := &l.rows[i]
 		if len(q) == 0 || q.matches(r.Session, r.Txn, r.Statement, r.Answer, r.Detail) {
@@ -120,19 +121,34 @@ func (l *resultList) findMatches() {
 	}
 }
 
-func (l *resultList) formatMatches() {
-	rows := make([]resultRow, len(l.matches))
-	for i, at := range l.matches {
-		rows[i] = brightRow(&l.rows[at])
+// drawResultRows draws the rows that the viewport of o shows. The first column of a is for the cursor.
+func drawResultRows(a canvas.Area, o *Overlay) {
+	l, top := o.results, o.viewport.YOffset
+	visible := l.matches[top:min(top+o.viewport.Height, len(l.matches))]
+	rows := make([]resultRow, len(visible))
+	var keys []string
+	for y, at := range visible {
+		rows[y] = brightRow(&l.rows[at])
+		keys = slices.AppendSeq(keys, keyfit.LongWords(rows[y].Statement))
 	}
+	cols := measureResults(rows, a.W)
+	cols.keys = keyfit.Of(keys...)
 	numberWidth := len(strconv.Itoa(l.numDropped + len(l.rows)))
-	cols := measureResults(rows, l.width)
-	l.lines = make([]displayLine, len(rows))
-	for i, at := range l.matches {
+	for y, at := range visible {
 		head := rowHead(&l.rows[at], numberWidth)
-		l.lines[i] = newLine(append(head, cols.oneLine(&rows[i], l.width-head.width()).spans...)...)
+		isSelected := top+y == o.cursorLine()
+		if isSelected {
+			head = head.in(style.BandAccent)
+		}
+		drawChangeMark(a, y, isSelected)
+		x := head.put(a, cursorWidth, y)
+		// The mark of a detail that does not fit must not replace the end of the answer.
+		cols.oneLine(&rows[y], a.W-x-phrase.Width(" …")).put(a, x, y)
 	}
 }
+
+// cursorWidth is the width of the mark of the selected row.
+const cursorWidth = 1
 
 // brightRow returns a row in the inks of a new result. Those of an earlier one would hide its tone.
 func brightRow(r *resultlog.Row) resultRow {
@@ -140,9 +156,6 @@ func brightRow(r *resultlog.Row) resultRow {
 	row.IsNew = true
 	return row
 }
-
-// rowHeadSpans is the length of a rowHead, which the cursor highlights.
-const rowHeadSpans = 2
 
 // rowHead returns the mark of a failure, and the row's number.
 func rowHead(r *resultlog.Row, numberWidth int) spans {
@@ -182,19 +195,10 @@ func (o *Overlay) keepCursorInView() {
 	}
 }
 
-// refilter brings the matches up to date with the overlay's filter, which the user may have edited since
-// the last frame.
-func (o *Overlay) refilter() {
-	if l := o.results; l.filter != o.filter.Text || l.width == 0 {
-		l.filter = o.filter.Text
-		l.width = 0 // the next frame formats the lines
-		l.findMatches()
-	}
-}
-
 // SelectedResult returns the selected row of a ResultsOverlay, or nil if it shows none.
 func SelectedResult(o *Overlay) *resultlog.Row {
-	o.refilter()
+	// The user may have edited the filter since the last frame.
+	o.results.search(o.filter.Text)
 	if line := o.cursorLine(); line >= 0 {
 		return &o.results.rows[o.results.matches[line]]
 	}
@@ -204,7 +208,7 @@ func SelectedResult(o *Overlay) *resultlog.Row {
 // SelectFailure selects the next (direction 1) or the previous (-1) failure that the filter shows,
 // and reports whether there is one.
 func SelectFailure(o *Overlay, direction int) bool {
-	o.refilter()
+	o.results.search(o.filter.Text)
 	l := o.results
 	for line := o.cursorLine() + direction; line >= 0 && line < len(l.matches); line += direction {
 		if l.rows[l.matches[line]].IsFailure {
