@@ -128,7 +128,7 @@ func explain(err error, address string, config *loginConfig) error {
 	case errors.As(err, &refusal):
 		return explainRefusal(refusal, address, config)
 	case errors.As(err, &dial) && dial.Op == "dial" && !dial.Timeout():
-		return fmt.Errorf("no server is listening at %s: start one with conclave serve, or give its URL", address)
+		return explainDial(dial, address)
 	case errors.As(err, new(*net.DNSError)):
 		return fmt.Errorf("cannot find the host %s: give connect the URL that conclave serve prints", config.Host)
 	case errors.As(err, &certificate):
@@ -144,6 +144,16 @@ func explain(err error, address string, config *loginConfig) error {
 	cause := cmp.Or(errors.Unwrap(err), err).Error()
 	return fmt.Errorf("cannot connect to %s, which may not be conclave serve: %s", address,
 		cause[strings.LastIndex(cause, "\n")+1:])
+}
+
+// explainDial returns the sentence for a connection that could not be opened. If the server is on another machine,
+// the user must not be told to start one.
+func explainDial(e *net.OpError, address string) error {
+	if peer, isTCP := e.Addr.(*net.TCPAddr); isTCP && !peer.IP.IsLoopback() && !peer.IP.IsUnspecified() {
+		return fmt.Errorf("cannot reach %s (%v): check your network and the address, and that conclave serve "+
+			"runs there with --listen", address, cmp.Or(errors.Unwrap(e.Err), e.Err))
+	}
+	return fmt.Errorf("no server is listening at %s: start one with conclave serve, or give its URL", address)
 }
 
 // explainRefusal returns the sentence for a server's error.

@@ -4,8 +4,10 @@ import (
 	"crypto/ed25519"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"math/big"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -116,6 +118,12 @@ func TestLogin(t *testing.T) {
 	s.stop()
 	_, err = Dial(s.address, "", noEnv)
 	checkMatch(t, "no server", fmt.Sprint(err), "^no server is listening")
+}
+
+func TestUnreachableHostIsNoMissingServer(t *testing.T) {
+	peer := &net.TCPAddr{IP: net.IPv4(192, 0, 2, 1), Port: 5433}
+	err := &net.OpError{Op: "dial", Addr: peer, Err: os.NewSyscallError("connect", errors.New("no route to host"))}
+	checkMatch(t, "no route", explain(err, peer.String(), nil).Error(), `^cannot reach 192.0.2.1:5433 \(no route to host\)`)
 }
 
 func TestFailedLoginNamesSourceOfPassword(t *testing.T) {

@@ -184,7 +184,7 @@ func TestDenialSaysHowToBeAdmin(t *testing.T) {
 	s := startServer(t, serverOptions{wire: pgwire.Config{Password: "class", AdminPassword: "teacher"}})
 	proxy := silentproxy.Start(t, s.address)
 	student := s.terminalAt("ann:class@"+proxy.Address, "admin")
-	student.expect("KILL n1", "--as admin only names .* CONCLAVE_ADMIN_PASSWORD, and run: conclave connect admin@"+proxy.Address+"$")
+	student.expect("KILL n1", "--as admin only names .* CONCLAVE_ADMIN_PASSWORD in your shell, and run: conclave connect admin@"+proxy.Address+"$")
 	student.expect("FAULT conflict", "conclave connect admin@"+proxy.Address+"$")
 	sql, _ := s.sql("ann:class")
 	for _, query := range []string{"KILL n1", "SELECT pg_terminate_backend(1000)"} {

@@ -1,6 +1,7 @@
 package database
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -21,7 +22,7 @@ func (c *Conn) AdviseAdminLogin() string {
 	case c.host == nil:
 		return "Connect as the user admin: psql " + join.Quote("postgres://admin@"+c.AdminAddress+"/conclave")
 	}
-	return "To be the user admin, set CONCLAVE_ADMIN_PASSWORD, and run: conclave connect " +
+	return "To be the user admin, QUIT, set CONCLAVE_ADMIN_PASSWORD in your shell, and run: conclave connect " +
 		join.Quote("admin@"+c.AdminAddress)
 }
 
@@ -76,7 +77,7 @@ func (db *DB) errNoTerminal(name string, namesake *Conn) *sqlerr.Error {
 	}
 	slices.Sort(names)
 	if len(names) > maxNames {
-		names = append(names[:maxNames], "...")
+		names = append(names[:maxNames], fmt.Sprintf("and %d more", len(names)-maxNames))
 	}
 	err := sqlerr.New(sqlerr.UndefinedObject, "there is no node or terminal %s", phrase.Clip(name))
 	err.Code = errcode.NoSuchNode
