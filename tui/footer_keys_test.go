@@ -145,6 +145,10 @@ func (s *harness) hasEffect(sequence string) bool {
 		s.press("f", "nothing-has-this", "enter")
 		return strings.Contains(s.screen(), "matches")
 	}
+	if key == "space" {
+		// Closing a view is not what the footer promises.
+		s.m.overlays.close()
+	}
 	withNotice := key == "s"
 	if withNotice {
 		s.m.notice = ""
