@@ -227,11 +227,13 @@ func (k *singleKeys) generalMode() mode {
 	// The chart of a LOAD, or the tables of the latest results, take the picture's place until esc
 	// closes them.
 	canCloseResult := func() bool {
-		return !m.jobs.isBusy && !m.isListSelected() && (s.Load != nil || s.Step.Tables != nil)
+		return !m.jobs.isBusy && (s.Load != nil || s.Step.Tables != nil)
 	}
 	isPictureCovered := s.Load != nil || m.showsTable()
 	// On its way to the prompt, esc closes these.
 	showsTableOrEvents := m.showsTable() || m.ui.Focus.Panel == screen.Events
+	// Otherwise esc first closes a table, even if the events hide it.
+	escActsOnEvents := m.ui.Focus.Panel == screen.Events && !canCloseResult()
 	// A selection needs the footer for its own keys.
 	isUnselected := m.ui.Focus.Panel == screen.Cards && m.selectedCard() < 0
 	hasRaftOrSaga := len(s.Groups) > 0 || s.Saga != nil
@@ -254,8 +256,8 @@ func (k *singleKeys) generalMode() mode {
 		{keys: "esc", when: canCloseResult, do: m.closeResultPicture,
 			hint: onlyIf(isIdle && isPictureCovered && !returnsToPrompt, "close")},
 		{keys: "esc", when: func() bool { return m.ui.Filter.Text != "" }, do: m.filter.clearEvents,
-			hint: onlyIf(m.ui.Focus.Panel == screen.Events, "clear")},
-		{keys: "esc", do: m.clearSelection, hint: onlyIf(m.ui.Focus.Panel == screen.Events, "close"),
+			hint: onlyIf(escActsOnEvents, "clear")},
+		{keys: "esc", do: m.clearSelection, hint: onlyIf(escActsOnEvents, "close"),
 			help: "close, stop, or prompt"},
 		{keys: "e", cmd: m.explain, hint: onlyIf(isIdle && hasProblem, "why"), help: "explain why"},
 		{keys: ":", do: func() { m.openCommand("") },
