@@ -153,7 +153,7 @@ func (d *cardDiff) hasKeyChanged(i int) bool {
 	switch {
 	case at >= 0 && !haveSameVersions(key, &d.old.Keys[at]):
 		return true
-	case isInSummary && wasInSummary:
+	case isInSummary && wasInSummary, at >= 0 && key.Intent != nil && d.old.Keys[at].Intent != nil:
 		return !isSameIntent(key.Intent, d.old.Keys[at].Intent)
 	case !hasData:
 		return false
@@ -221,9 +221,14 @@ func (d *cardDiff) isNewIntent(key string, txn uint64) bool {
 	keyRange := keyrange.Of(d.old.source.ranges, key).Range
 	if d.old.summary.leads(keyRange) {
 		// A leader has its intents before it appends their record.
-		return d.now.numRangesIn(txn, view.PhasePrepared) > d.old.numRangesIn(txn, view.PhasePrepared)
+		return d.isNewlyPrepared(txn)
 	}
 	return d.hasAppliedRecord(key, txn, view.RecordPrepared)
+}
+
+// isNewlyPrepared reports whether a transaction is prepared on more of the ranges that the node leads.
+func (d *cardDiff) isNewlyPrepared(txn uint64) bool {
+	return d.now.numRangesIn(txn, view.PhasePrepared) > d.old.numRangesIn(txn, view.PhasePrepared)
 }
 
 // hasAppliedRecord reports whether a transaction's record in a key's range has taken effect since the
@@ -256,7 +261,7 @@ func (d *cardDiff) hasLockChanged(i int) bool {
 		return true
 	}
 	if lock.Mode == view.LockIntent || lock.Mode == view.LockReadIntent {
-		return d.isNewIntent(lock.Key, lock.Txn)
+		return d.isNewlyPrepared(lock.Txn)
 	}
 	isOfKey := func(e *engine.TraceView) bool { return e.Key() == lock.Key }
 	heldNoLock := d.old.numRangesIn(lock.Txn, view.PhaseHoldingLocks) == 0

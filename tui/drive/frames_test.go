@@ -308,7 +308,8 @@ func (run *frameRun) checkPhase(node string, phase detail.RolePhase, log []engin
 	c, txn := run.d.sess.Cluster(), run.last.Step.Subject
 	isOfTxn := func(r engine.RecordView) bool { return r.Txn == txn && r.Type != view.RecordEnd }
 	log = where(log, isOfTxn)
-	isDurable := func(r engine.RecordView) bool { return r.Synced && !r.Uncommitted }
+	// A committed Raft entry is durable on a majority, even if this node has yet to sync it.
+	isDurable := func(r engine.RecordView) bool { return (r.Synced || r.Payload.Index != 0) && !r.Uncommitted }
 	has := func(records []engine.RecordView, types ...string) bool {
 		return slices.ContainsFunc(records, func(r engine.RecordView) bool { return isOneOf(r.Type, types...) })
 	}
