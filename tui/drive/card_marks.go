@@ -205,12 +205,13 @@ func isSameIntent(a, b *scene.Intent) bool {
 // isNewVersion reports whether the node has installed a version since the earlier scene, or has made
 // it durable.
 func (d *cardDiff) isNewVersion(key string, v *engine.VersionView) bool {
-	if v.CommitTS > d.old.source.lastTS {
-		return true
+	// A version that is not durable yet looks like the intent that it replaces.
+	wasUndurable := hasUndurableCommit(d.old.summary, v.Txn)
+	if hasUndurableCommit(d.now.summary, v.Txn) {
+		return !wasUndurable && d.old.numRangesIn(v.Txn, view.PhasePrepared) == 0
 	}
-	wasShownAsIntent := hasUndurableCommit(d.old.summary, v.Txn)
-	if wasShownAsIntent {
-		return !hasUndurableCommit(d.now.summary, v.Txn)
+	if wasUndurable || v.CommitTS > d.old.source.lastTS {
+		return true
 	}
 	// RecordCommit is the decision in the anchor's range.
 	return d.hasAppliedRecord(key, v.Txn, view.RecordCommitted, view.RecordCommit)

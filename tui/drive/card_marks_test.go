@@ -100,8 +100,9 @@ func (in *inspection) checkCardMarks() (hasChanged map[string]bool) {
 		hasGoneBack := before != nil && in.s.Earlier+len(in.s.Events) < before.Earlier+len(before.Events)
 		for _, k := range n.Keys {
 			key, oldKey := now.keys[k.Name], old.keys[k.Name]
-			// Garbage collection and the removal of an intent have no event for each key.
-			hasNewIntent := k.Intent != nil && key.intent != oldKey.intent
+			// Garbage collection and the removal of an intent have no event for each key. Nor has the
+			// restart of a follower, which returns to the last commit index that it has logged.
+			hasNewIntent := k.Intent != nil && key.intent != oldKey.intent && key.newestTS >= oldKey.newestTS
 			hasGained := (hasNewIntent || key.newestTS > oldKey.newestTS) && !hasGoneBack
 			check(k, k.Changed, key != oldKey, !hasGained && oldCard.KeysHidden+n.KeysHidden > 0)
 		}

@@ -325,6 +325,8 @@ func (run *frameRun) checkPhase(node string, phase detail.RolePhase, log []engin
 		last := lastOf(where(log, func(r engine.RecordView) bool { return r.Synced }))
 		isEntry := last.Uncommitted && isOneOf(last.Type, "COMMIT", "COMMITTED")
 		agrees = state == cmp.Or(onlyIf(isEntry, "ENTRY"), last.Type, "no record")
+		// An abort without a quorum is an ENTRY too, unless the transaction has aborted anyway.
+		agrees = agrees || (state == "ENTRY" && last.Uncommitted && last.Type == "ABORTED")
 	case phase.Role == detail.Coordinator:
 		isOwn := func(r engine.RecordView) bool { return r.Range == "" }
 		if own := where(log, isOwn); has(own, "COMMIT") {
