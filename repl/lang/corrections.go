@@ -161,7 +161,8 @@ const loseCommit = "BREAK decision.logged; COMMIT; DROP n1 n3; BREAK CLEAR; RUN"
 func correctDropOfCommit(toks []token, err *Error) {
 	isCommit := func(t token) bool { return t.kind == kWord && foldIn(t.text, []string{"COMMIT", "DECISION"}) }
 	if fold(toks[0].text, "DROP") && slices.ContainsFunc(toks, isCommit) {
-		err.Message = "DROP takes nodes (see HELP DROP). To lose the COMMIT from n1 to n3, commit with " + loseCommit
+		err.Message = "DROP takes nodes (see HELP DROP). To lose the COMMIT from a coordinator n1 to a participant n3, " +
+			"commit with " + loseCommit
 	}
 }
 
