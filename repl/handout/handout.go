@@ -17,6 +17,7 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/draw/timeline/txns"
+	"conclave/internal/engineapi/errcode"
 	"conclave/internal/explain/sequence"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/sessionapi/sessionhook"
@@ -108,8 +109,9 @@ func (w *recorder) record(r *session.Result) {
 		})
 	}
 	id, isTxn := phrase.ParseTxn(r.Txn)
+	isRefused := r.Error != nil && r.Error.Code == errcode.Busy // it has not run
 	switch {
-	case !isTxn:
+	case !isTxn, isRefused:
 	// A saga's step or compensation is a transaction of its own, and one statement may run several.
 	case row.Group == lang.GroupSaga && row.Does.Has(trait.Ends):
 		c := w.sess.Cluster()

@@ -186,3 +186,10 @@ func TestStaleReadIsDrawn(t *testing.T) {
 		}
 	}
 }
+
+func TestTitleOmitsStatementsOfBusySession(t *testing.T) {
+	const script = "a: BEGIN; LOCK k\nb: BEGIN; LOCK k\nb: PUT x 7 => ERROR BUSY\na: COMMIT\n"
+	if text := mustDraw(t, "x", script, 2).Text(120); !strings.Contains(text, "LOCK k") || strings.Contains(text, "PUT x") {
+		t.Error(text)
+	}
+}
