@@ -79,7 +79,7 @@ func (b *sceneBuilder) alarms(nodes []scene.Node) []scene.Alarm {
 	}
 	if f := b.driver.shownFailure(); f != nil {
 		list.add(diagram.Bad, "the script failed: %s:%d: %s: %s",
-			baseName(f.File), f.Line, f.Code, sanitize(f.Message))
+			baseName(f.File), f.Line, f.Code, sanitizeSentence(b.driver.namedMessage(f), maxTextLen))
 	}
 	if b.driver.violation != "" {
 		list.add(diagram.Bad, "%s", sanitizeTo(b.driver.violation, maxDetailLen))

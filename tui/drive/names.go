@@ -25,6 +25,18 @@ func (d *Driver) withTxnNames(r *session.Result) *session.Result {
 	return sessionhook.Sessions.WithTxnNames(d.sess, r)
 }
 
+// namedMessage returns the message of a script's failure with names in place of IDs. That message is, or
+// quotes, the error of a statement on its line.
+func (d *Driver) namedMessage(f *session.Failure) string {
+	for _, r := range slices.Backward(d.recentResults) {
+		isOnLine := r.File == f.File && r.Line == f.Line
+		if isOnLine && r.Error != nil && !isA[lang.Expect](r.Stmt) {
+			return d.namer().Rename(r.Error, f.Message)
+		}
+	}
+	return f.Message
+}
+
 // name returns what people call a transaction, or "" for transaction 0.
 func (b *sceneBuilder) name(txn uint64) string {
 	if txn == 0 {

@@ -157,3 +157,13 @@ func TestScriptShowsOnlyTheNoteOnASubstitution(t *testing.T) {
 		}
 	}
 }
+
+func TestFailureOfScriptHasNames(t *testing.T) {
+	t.Parallel()
+	const setup = "PUT a 1; PUT a 2\nT1: BEGIN; LOCK a\nT2: BEGIN; LOCK a\n"
+	d := New(newSessions(t), mustParse(t, setup+"T2: GET b\nT2: GET c\n"))
+	d.Go(100)
+	if text := sentencesOf(d.Scene(testLimits)); !regexp.MustCompile(`script failed: .* T1 holds`).MatchString(text) {
+		t.Error(text)
+	}
+}
