@@ -42,6 +42,7 @@ type derivedData struct {
 	elections     memo[string, []*diagram.Diagram]  // by range
 	victims       memo[uint64, []*engine.TraceView] // by the Seq from which they were sought
 	txnsSince     memo[uint64, map[uint64]bool]     // those with an event, by the Seq from which they were sought
+	eventsSince   memo[uint64, []engine.TraceView]  // by the Seq of the first, which precedes sceneCache.trace
 	stepTimelines memo[uint64, *timeline.Timeline]  // those that appear by themselves
 	// requestedTimelines are those that the user has asked for, which reach further back.
 	requestedTimelines memo[uint64, *timeline.Timeline]

@@ -107,8 +107,16 @@ type cardDiff struct {
 	now, old cardState
 }
 
-// events returns the events since the earlier scene, as far as the trace's tail has them.
-func (d *cardDiff) events() []engine.TraceView { return d.b.traceFrom(d.old.source.nextSeq) }
+// events returns the events since the earlier scene. Of a very long action, it returns only the latest.
+func (d *cardDiff) events() []engine.TraceView {
+	b, start := d.b, d.old.source.nextSeq
+	isInTail := len(b.trace) == 0 || b.trace[0].Seq <= start
+	if isInTail || b.isLoadRunning {
+		return b.traceFrom(start)
+	}
+	read := func(start uint64) []engine.TraceView { return readTraceFrom(b.c, start) }
+	return b.driver.cache.derived.eventsSince.get(start, read)
+}
 
 func (d *cardDiff) hasEvent(kind engine.TraceKind, txn uint64, matches func(*engine.TraceView) bool) bool {
 	events := d.events()
