@@ -79,7 +79,7 @@ func (b *sceneBuilder) step(s *scene.Scene) detail.Step {
 	for _, key := range b.focus.Keys {
 		step.Focus.Keys = append(step.Focus.Keys, formatData(key))
 	}
-	detail.SetLongKeys(&step, b.longKeys())
+	detail.SetKeysInTexts(&step, b.keysInTexts())
 	for _, txn := range b.focus.Txns {
 		if picture := b.diagram(txn); picture != nil {
 			step.Diagrams = append(step.Diagrams, picture)
@@ -112,9 +112,9 @@ func (b *sceneBuilder) step(s *scene.Scene) detail.Step {
 	return step
 }
 
-// longKeys returns the long keys that a scene has only within its texts: those of log records, of
+// keysInTexts returns the keys of a scene's texts that may have to be cut: those of log records, of
 // buffered writes, of scans and of Percolator's locks, and the bounds of ranges.
-func (b *sceneBuilder) longKeys() (keys []string) {
+func (b *sceneBuilder) keysInTexts() (keys []string) {
 	add := func(key string) {
 		if keyfit.IsLong(key) {
 			keys = append(keys, formatData(key))
@@ -130,7 +130,8 @@ func (b *sceneBuilder) longKeys() (keys []string) {
 		for k := range summary.Parts {
 			add(summary.Parts[k].Key)
 			for _, w := range summary.Parts[k].Unsent {
-				add(w.Key)
+				// A card may have to cut even a short key of these.
+				keys = append(keys, formatData(w.Key))
 			}
 		}
 	}

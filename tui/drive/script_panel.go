@@ -55,7 +55,7 @@ func (b *sceneBuilder) script() scene.Script {
 	s.Next = nextLine - from
 	failed := d.Failed()
 	for i := from; i < to; i++ {
-		l := scene.Line{Number: i + 1, Text: sanitize(script.lines[i])}
+		l := scene.Line{Number: i + 1, Text: sanitizeSentence(script.lines[i], maxTextLen)}
 		l.IsDirection = script.setupLines[l.Number]
 		switch {
 		case failed != nil && failed.File == script.Name && failed.Line == l.Number:

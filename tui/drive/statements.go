@@ -78,5 +78,5 @@ func minMaxKeys(stmts []lang.Statement) (first, last string) {
 
 // statementText formats a statement, with its session if it names one: "alice: COMMIT".
 func statementText(st lang.Statement) string {
-	return sanitize(strings.TrimPrefix(st.Session+": "+st.Canonical(), ": "))
+	return sanitizeSentence(strings.TrimPrefix(st.Session+": "+st.Canonical(), ": "), maxTextLen)
 }

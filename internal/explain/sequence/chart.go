@@ -32,6 +32,44 @@ type Chart struct {
 
 	// decisionLSNs has, by node, the LSN of the record whose durability is the commit point, if there is one.
 	decisionLSNs map[string]uint64
+
+	// wholeLabels has the labels of the events with long keys as they were before fitKeys, by the event's index.
+	wholeLabels map[int][]string
+	longKeys    []string // of those labels
+}
+
+// fitKeys gives each label that has a long key several wordings, in which it is told from the other keys.
+func (c *Chart) fitKeys(keys *keyfit.Set) {
+	c.wholeLabels = map[int][]string{}
+	for i := range c.Events {
+		e := &c.Events[i]
+		whole := e.Labels
+		e.Labels, e.HasLongKey = keys.Wordings(whole)
+		if e.HasLongKey {
+			c.wholeLabels[i] = whole
+			keys.Replace(whole[0], func(key string) string {
+				c.longKeys = append(c.longKeys, key)
+				return key
+			})
+		}
+	}
+}
+
+// LongKeys returns the long keys that the chart's labels name.
+func (c *Chart) LongKeys() []string { return c.longKeys }
+
+// Among returns the chart with its long keys told from all those of a screen, which must include LongKeys. A chart
+// itself knows only the keys of its own part of the trace.
+func (c *Chart) Among(keys *keyfit.Set) *Chart {
+	if len(c.wholeLabels) == 0 {
+		return c
+	}
+	refitted := *c
+	refitted.Events = slices.Clone(c.Events)
+	for i, labels := range c.wholeLabels {
+		refitted.Events[i].Labels, _ = keys.Wordings(labels)
+	}
+	return &refitted
 }
 
 // DecidingRecord returns, by node, the LSN of the log record for which Merge has the chart's commit point. On a
@@ -59,11 +97,7 @@ func Of(trace []engine.TraceView, nodes []string, txn uint64, name func(txn uint
 	if len(c.Events) == 0 {
 		return c
 	}
-	keys := keyfit.Lazy(func() []string { return txntrace.KeysOf(trace, lang.Escape) })
-	for i := range c.Events {
-		e := &c.Events[i]
-		e.Labels, e.HasLongKey = keys.Wordings(e.Labels)
-	}
+	c.fitKeys(keyfit.Lazy(func() []string { return txntrace.KeysOf(trace, lang.Escape) }))
 	c.Participants = participantNodes(col.model)
 	c.Doubts = col.doubts()
 	if commit := col.model.CommitPoint(); commit != nil {

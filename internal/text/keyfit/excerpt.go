@@ -39,6 +39,9 @@ func excerptAround(key string, offsets []int, w int) (label string, showsAll boo
 	}
 	// tryAdd keeps a further part if it fits.
 	tryAdd := func(p part) bool {
+		if slices.ContainsFunc(e.parts, func(kept part) bool { return kept.lo <= p.lo && p.hi <= kept.hi }) {
+			return true
+		}
 		larger := e.with(p)
 		hasRoom := larger.width() <= w
 		if hasRoom {
@@ -73,9 +76,11 @@ func bothEnds(key string, offsets []int, w int) (label string, ok bool) {
 	if last >= len(head) {
 		return "", false
 	}
-	// A part of a number would read as another number.
-	endOfNumber := len(key) - len(strings.TrimLeft(key[last:], "0123456789"))
-	head = key[:max(len(head), endOfNumber)]
+	// A part of a number, or of a group of a UUID, would read as another one.
+	word := wordAround(key, runeAt(key, last))
+	if strings.ContainsAny(key[word.lo:word.hi], "0123456789") && word.hi > len(head) {
+		head = key[:word.hi]
+	}
 	if !fits(head, w-1) {
 		return "", false
 	}

@@ -90,7 +90,7 @@ func (s *Set) FitBetween(key string, lo, hi int) string {
 // IsLong reports whether a key is wider than MaxShort.
 func IsLong(key string) bool { return !fits(key, MaxShort) }
 
-// fits reports whether text has at most w cells. No glyph has more cells than bytes.
+// fits reports whether text has at most w cells. It reads only the start of a large text.
 func fits(text string, w int) bool { return len(text) <= w || len(phrase.Head(text, w)) == len(text) }
 
 // IsPath reports whether a key has parts, as accounts/7 and user:7 do.
@@ -134,6 +134,11 @@ func withPrefix(keys []string, prefix string) []string {
 }
 
 func commonPrefixLen(a, b string) (n int) {
+	// Comparing strings is much quicker than a loop over their bytes.
+	const block = 16
+	for n+block <= min(len(a), len(b)) && a[n:n+block] == b[n:n+block] {
+		n += block
+	}
 	for n < min(len(a), len(b)) && a[n] == b[n] {
 		n++
 	}

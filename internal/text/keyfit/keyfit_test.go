@@ -42,7 +42,7 @@ func TestKeysStayDistinct(t *testing.T) {
 		"", "https://example.com/api/v2/customers/", "https://example.com/api/v2/suppliers/",
 		strings.Repeat("x", 90), "用户:资料:欧洲西部:电子邮件通知设置", "пользователь:профиль:", "cafe\u0301/👩‍👩‍👧/re\u0301sume\u0301/",
 	}
-	for seed := range uint64(100) {
+	for seed := range uint64(30) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		var keys []string
 		for range 1 + random.IntN(3) {

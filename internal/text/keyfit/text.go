@@ -22,28 +22,31 @@ func LongWords(statement string) iter.Seq[string] {
 	}
 }
 
-// LongKeyAt returns the longest of the set's long keys with which text begins, or "".
-func (s *Set) LongKeyAt(text string) string {
-	if len(text) <= MaxShort {
-		return ""
-	}
+// KeyAt returns the longest key of the set with which text begins, if that has more than minLen
+// bytes, or else "".
+func (s *Set) KeyAt(text string, minLen int) string {
 	// Every prefix of text sorts before it. The last key before text is such a prefix, or else
 	// agrees with text at least as far as any of them.
-	keys := s.sorted()
-	for len(text) > MaxShort {
+	for len(text) > minLen {
+		keys := s.sorted()
 		i, found := slices.BinarySearch(keys, text)
 		if found {
-			break
+			return text
 		}
 		if i == 0 {
-			return ""
+			break
 		}
 		text = text[:commonPrefixLen(text, keys[i-1])]
 	}
-	if !IsLong(text) {
-		return ""
+	return ""
+}
+
+// LongKeyAt is KeyAt for long keys.
+func (s *Set) LongKeyAt(text string) string {
+	if key := s.KeyAt(text, MaxShort); IsLong(key) {
+		return key
 	}
-	return text
+	return ""
 }
 
 // Replace replaces each long key of the set that begins a word of text by label(key).

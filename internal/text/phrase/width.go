@@ -8,6 +8,12 @@ func Width(s string) (w int) {
 		return len(s)
 	}
 	for s != "" {
+		// An ASCII character before another is a whole glyph, as most are in a text with an ellipsis.
+		if len(s) > 1 && isPrintableASCII(s[:2]) {
+			s = s[1:]
+			w++
+			continue
+		}
 		var g Glyph
 		g, s = First(s)
 		w += g.Width
@@ -38,6 +44,10 @@ func Cut(s string, w int) string {
 
 // Head returns the longest prefix of s that fits in w cells.
 func Head(s string, w int) string {
+	// The byte after the cut must be ASCII too, because a combining mark would belong before it.
+	if w >= 0 && isPrintableASCII(s[:min(len(s)-1, w)+1]) {
+		return s[:min(len(s), w)]
+	}
 	rest := s
 	for rest != "" {
 		g, after := First(rest)
@@ -52,6 +62,9 @@ func Head(s string, w int) string {
 
 // Tail returns the longest suffix of s that fits in w cells.
 func Tail(s string, w int) string {
+	if isPrintableASCII(s) {
+		return s[len(s)-min(max(w, 0), len(s)):]
+	}
 	for over := Width(s) - w; over > 0 && s != ""; {
 		var g Glyph
 		g, s = First(s)

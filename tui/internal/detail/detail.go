@@ -113,16 +113,16 @@ type Step struct {
 	// diagrams lack.
 	StepStarts []StepStart
 
-	facts    Facts
-	longKeys []string
+	facts       Facts
+	keysInTexts []string
 }
 
-// LongKeysOf returns the long keys that a scene has within its texts, such as a record's Detail. The
-// screen may have to cut them. Like FactsOf, it is no method, so as to add nothing to the API.
-func LongKeysOf(s *Step) []string { return s.longKeys }
+// KeysInTexts returns the keys within a scene's texts, such as a record's Detail, that the screen
+// may have to cut. Like FactsOf, it is no method, so as to add nothing to the API.
+func KeysInTexts(s *Step) []string { return s.keysInTexts }
 
-// SetLongKeys sets what LongKeysOf returns.
-func SetLongKeys(s *Step, keys []string) { s.longKeys = keys }
+// SetKeysInTexts sets what KeysInTexts returns.
+func SetKeysInTexts(s *Step, keys []string) { s.keysInTexts = keys }
 
 // TxnName returns the display name of a transaction of the cards or the results (see package
 // txnname).

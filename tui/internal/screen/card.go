@@ -16,6 +16,7 @@ type card struct {
 	node        *scene.Node
 	facts       detail.NodeFacts
 	keys        *keyfit.Set // of the whole scene
+	labels      []keyLabel  // those that fitKey has cut
 
 	cardColumns
 	isInStrip  bool   // its keys and records need only their brief wording

@@ -138,7 +138,7 @@ func (c *card) drawEntry(a canvas.Area, e *entry, y, rows int) {
 		case e.isDeciding:
 			line = line.in(e.decidingInk)
 		}
-		line.cut(c.textWidth).draw(a, c.textX, y+i, c.textWidth)
+		c.cutLine(line).draw(a, c.textX, y+i, c.textWidth)
 	}
 	switch {
 	case e.isDeciding && e.isMarked():
@@ -412,12 +412,17 @@ func (c *card) fitTitles(titles []string, w int) (fitted []string) {
 	}
 	last := titles[len(titles)-1]
 	otherWords := c.keys.Replace(last, func(string) string { return "" })
-	return append(fitted, c.keys.Replace(last, func(key string) string {
+	fitted = append(fitted, c.keys.Replace(last, func(key string) string {
 		if cut, isReadable := c.cutKey(key, w-phrase.Width(otherWords)); isReadable {
 			return cut
 		}
 		return key
 	}))
+	// The ellipsis for a node's other ranges may follow that of a key.
+	for i := range fitted {
+		fitted[i] = strings.ReplaceAll(fitted[i], "……", "…")
+	}
+	return fitted
 }
 
 // withoutTableNames shortens the keys of SQL rows in a text: "< account/7" becomes "< …/7".

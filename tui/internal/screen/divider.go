@@ -129,7 +129,7 @@ func (p *painter) drawDivider() {
 	end := a.W - lineAfter
 	room := end - (x + lineBefore) - len(label+" ")
 	if text != "" && room >= min(phrase.Width(text), minWidth) {
-		status := spans{{label, style.Dim}, {phrase.Cut(text, room) + " ", style.Text}}
+		status := spans{{label, style.Dim}, {cutStatement(p.sceneKeys(), text, room) + " ", style.Text}}
 		status.put(a, end-status.width(), last)
 	}
 }

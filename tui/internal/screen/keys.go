@@ -4,12 +4,15 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/explain/sequence"
 	"conclave/internal/text/keyfit"
 	"conclave/internal/text/kvtext"
 	"conclave/internal/text/phrase"
+	"conclave/repl/diagram"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/tui/internal/detail"
+	"conclave/tui/style"
 )
 
 // A scene has whole keys, and only drawing cuts them (package keyfit). Each key is told from all the
@@ -25,7 +28,7 @@ func (p *painter) sceneKeys() *keyfit.Set {
 
 func (p *painter) listKeys() []string {
 	s := p.s
-	keys := slices.Concat(s.Step.Focus.Keys, detail.LongKeysOf(&s.Step))
+	keys := slices.Concat(s.Step.Focus.Keys, detail.KeysInTexts(&s.Step))
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		for k := range n.Keys {
@@ -33,6 +36,11 @@ func (p *painter) listKeys() []string {
 		}
 		for _, l := range n.Locks {
 			keys = append(keys, l.Key)
+		}
+	}
+	for _, d := range append([]*diagram.Diagram{s.Diagram, s.Step.Diagram}, s.Step.Diagrams...) {
+		if d != nil {
+			keys = append(keys, sequence.OfDiagram(d).LongKeys()...)
 		}
 	}
 	for _, w := range s.WaitFor {
@@ -46,10 +54,36 @@ func (p *painter) listKeys() []string {
 	for _, r := range s.Step.Results {
 		keys = slices.AppendSeq(keys, keyfit.LongWords(r.Statement))
 	}
+	keys = slices.AppendSeq(keys, keyfit.LongWords(s.Step.Next))
 	for i := range s.Sessions {
 		keys = slices.AppendSeq(keys, keyfit.LongWords(s.Sessions[i].Statement))
 	}
 	return keys
+}
+
+// cutStatement shortens a statement to w cells: first its long keys and values, and then its end.
+func cutStatement(keys *keyfit.Set, statement string, w int) string {
+	fitted := keys.FitText(statement, w)
+	if fitted == statement {
+		return phrase.Cut(statement, w)
+	}
+	// A part of a fitted key could be any key.
+	return spans{{fitted, style.Text}}.cutAtWord(w).text()
+}
+
+// fitKeysOfLines cuts the long words of the lines that are wider than w, such as those of a script.
+func fitKeysOfLines(lines []displayLine, w int) []displayLine {
+	var words []string
+	for _, line := range lines {
+		words = slices.AppendSeq(words, keyfit.LongWords(line.text()))
+	}
+	keys := keyfit.Of(words...)
+	for _, line := range lines {
+		for i, s := range line.spans {
+			line.spans[i].Text = keys.FitText(s.Text, w-line.width()+phrase.Width(s.Text))
+		}
+	}
+	return lines
 }
 
 // briefKeyWidth is the width to which a path is cut where a row must hold much else.
@@ -64,10 +98,53 @@ func (c *card) fitKey(key string, cellsAfter int) string {
 	// A wrapped line has an indent of up to two cells, and a sign follows the key.
 	const margin = 3
 	widest := max(c.textWidth-margin, briefKeyWidth)
-	if w := c.textWidth - cellsAfter; w >= max(c.textWidth/2, briefKeyWidth) {
-		return c.keys.FitBetween(key, min(w, widest), widest)
+	w := widest
+	if room := c.textWidth - cellsAfter; room >= max(c.textWidth/2, briefKeyWidth) {
+		w = min(room, widest)
 	}
-	return c.keys.Fit(key, widest)
+	label := c.keys.FitBetween(key, w, widest)
+	c.labels = append(c.labels, keyLabel{key, label})
+	return label
+}
+
+// keyLabel is a key, and the text that stands for it.
+type keyLabel struct{ key, text string }
+
+// cutLine cuts a line to the card's width. If the cut would fall within a key, the line ends with
+// that key, fitted to the cells that are left.
+func (c *card) cutLine(line spans) spans {
+	if line.width() <= c.textWidth {
+		return line
+	}
+	text := line.text()
+	end := len(phrase.Head(text, c.textWidth-ellipsisWidth))
+	for start := range end {
+		if start > 0 && text[start-1] != ' ' {
+			continue
+		}
+		if label := c.labelAt(text[start:]); start+len(label.text) > end {
+			before := line.head(start)
+			cut, isReadable := c.cutKey(label.key, c.textWidth-before.width()-ellipsisWidth)
+			if !isReadable {
+				return line.cutAtWord(before.width() + ellipsisWidth)
+			}
+			before[len(before)-1].Text += cut
+			return before.withEllipsis()
+		}
+	}
+	return line.cut(c.textWidth)
+}
+
+// labelAt returns the key with which a text of the card begins, or the zero value. It ignores a key
+// that is so short that any wording shows it whole.
+func (c *card) labelAt(text string) keyLabel {
+	for _, label := range c.labels {
+		if strings.HasPrefix(text, label.text) {
+			return label
+		}
+	}
+	key := c.keys.KeyAt(text, briefKeyWidth)
+	return keyLabel{key, key}
 }
 
 // fitKeysIn applies fitKey to the long keys of a text, each of which the rest of its word follows.

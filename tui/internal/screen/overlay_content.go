@@ -31,7 +31,7 @@ func (p *painter) overlayLines(o *Overlay, w int) []displayLine {
 		}
 		return wrapLines(eventLines(Matching(events, p.ui.Filter.Text)), w)
 	case AllScript:
-		return scriptLines(&p.s.Script)
+		return fitKeysOfLines(scriptLines(&p.s.Script), w)
 	}
 	return textLines(o.Text, w)
 }

@@ -47,10 +47,10 @@ func TestWaitListFollowsTheCycle(t *testing.T) {
 			{From: b, To: c, Mode: "X", Key: "jonathan", Node: "n2"},
 		},
 	}
-	checkInOrder(t, drawn(80, 3, func(area canvas.Area) { drawWaitFor(area, g) }),
+	checkInOrder(t, drawn(80, 3, func(area canvas.Area) { drawWaitFor(area, g, nil) }),
 		"a dashed wait has ended", "… 3 more",
 		"a ─ S(…nk/17) n1 ─▸ b ─ X(jonat…) n2 ─▸ c ✗ ╌ X(z) n3 ╌▸ a\n✗ third; 2 earlier")
-	checkInOrder(t, drawn(120, 16, func(area canvas.Area) { drawWaitFor(area, g) }), "… 2 more",
+	checkInOrder(t, drawn(120, 16, func(area canvas.Area) { drawWaitFor(area, g, nil) }), "… 2 more",
 		"✗ first\n✗ second\n✗ third")
 	checkEqual(t, "rules in two rows", ruleLines(g, 2), []string{"✗ second; 1 earlier", "✗ third"})
 	for i := range g.Waits {

@@ -63,7 +63,7 @@ func precedenceLines(precedence *schedule.Graph, w int, st *style.Styles) (lines
 	g := asWaitGraph(precedence, maxBoxes)
 	// A lone transaction needs no graph, and counts as shown.
 	shown := min(len(g.Txns), 1)
-	if l := fitGraph(g, w, maxRows); l != nil {
+	if l := fitGraph(g, nil, w, maxRows); l != nil {
 		shown = len(l.boxes)
 		// Only lines can scroll, so the graph is drawn on its own canvas and read back.
 		c := canvas.New(w, l.height())

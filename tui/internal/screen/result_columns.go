@@ -1,6 +1,8 @@
 package screen
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"conclave/internal/text/keyfit"
@@ -40,8 +42,9 @@ func txnLabel(r *resultRow) string {
 // resultColumns holds the widths of the columns before the answer.
 type resultColumns struct {
 	session, txn, statement int
+	maxStatement            int // limits the statement further, unless it is 0
 
-	keys *keyfit.Set // of the whole scene
+	keys *keyfit.Set // at least those of the rows
 }
 
 // statementColumn returns the column at which a result's statement begins, and its further rows.
@@ -52,6 +55,12 @@ func (c resultColumns) statementColumn() int { return c.session + c.txn + 2*len(
 func measureResults(rows []resultRow, w int) resultColumns {
 	// The columns have least widths, so that short results do not move them.
 	c := resultColumns{session: 5, txn: 2, statement: 16}
+	c.keys = keyfit.Lazy(func() (words []string) {
+		for i := range rows {
+			words = slices.AppendSeq(words, keyfit.LongWords(rows[i].Statement))
+		}
+		return words
+	})
 	for i := range rows {
 		c.session = max(c.session, min(phrase.Width(sessionLabel(&rows[i])), w/6))
 		c.txn = max(c.txn, len(txnLabel(&rows[i])))
@@ -71,10 +80,11 @@ func (c resultColumns) spans(r *resultRow, w int) spans {
 	room := w - c.statementColumn() - answerArrowWidth
 	answerText := c.keys.FitText(r.Answer, max(room-phrase.Width(r.Statement), room/2))
 	available := room - min(phrase.Width(answerText), w/2)
+	statement := cutStatement(c.keys, r.Statement, min(available, cmp.Or(c.maxStatement, available)))
 	line := spans{
 		{padRight(phrase.Cut(sessionLabel(r), c.session), c.session), name},
 		{columnGap + padRight(txnLabel(r), c.txn) + columnGap, style.Dim},
-		{padRight(c.cut(r.Statement, available), min(c.statement, available)), text},
+		{padRight(statement, min(c.statement, available)), text},
 		{answerArrow, style.Dim}, {answerText, answer},
 	}
 	if r.Detail != "" {
@@ -82,16 +92,6 @@ func (c resultColumns) spans(r *resultRow, w int) spans {
 		line = append(line, span{columnGap + text, style.Dim})
 	}
 	return line
-}
-
-// cut shortens a statement to w cells: first its long keys and values, and then its end.
-func (c resultColumns) cut(statement string, w int) string {
-	fitted := c.keys.FitText(statement, w)
-	if fitted == statement {
-		return phrase.Cut(statement, w)
-	}
-	// A part of a fitted key could be any key.
-	return spans{{fitted, style.Text}}.cutAtWord(w).text()
 }
 
 // oneLine returns a result in a single row, with its detail cut at a word.
@@ -126,7 +126,7 @@ func (c resultColumns) sharedLine(first, second *resultRow, w int) (line display
 	if room < minStatementWidth || second.status.IsProblem() {
 		return displayLine{}, false
 	}
-	text = append(text, span{c.cut(second.Statement, room), style.Text})
+	text = append(text, span{cutStatement(c.keys, second.Statement, room), style.Text})
 	return displayLine{spans: append(text, answerOf(second)...), isChanged: true}, true
 }
 
@@ -153,7 +153,7 @@ func (p *painter) lastResultLines(r resultRow, cols resultColumns, w, freeRows i
 	textPerRow := w - lossPerRow
 	// The statement gets what the reason leaves, but at least half a row.
 	if r.status.IsProblem() && r.Detail != "" && !isExplained {
-		r.Statement = cols.cut(r.Statement, max(rows*textPerRow-phrase.Width(r.Detail), w/2))
+		cols.maxStatement = max(rows*textPerRow-phrase.Width(r.Detail), w/2)
 	}
 	unwrappedWidth := w + (rows-1)*textPerRow
 	if repair := detail.RepairOf(r.Result); repair != "" && strings.Contains(r.Detail, repair) {

@@ -52,7 +52,7 @@ func (p *painter) newSequence() *sequence.Merged {
 		diagrams = []*diagram.Diagram{step.Diagram}
 	}
 	for _, d := range diagrams {
-		in.Charts = append(in.Charts, sequence.OfDiagram(d))
+		in.Charts = append(in.Charts, sequence.OfDiagram(d).Among(p.sceneKeys()))
 	}
 	for _, m := range p.s.Network.Messages {
 		in.InFlight = append(in.InFlight, sequence.Flight{ID: m.ID, From: m.From, To: m.To})

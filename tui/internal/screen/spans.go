@@ -228,6 +228,18 @@ func (ss spans) cut(w int) spans {
 	return line.withEllipsis()
 }
 
+// head returns the first n bytes. Its last span is that of the next byte, and may be empty.
+func (ss spans) head(n int) (head spans) {
+	for _, s := range ss {
+		if n < len(s.Text) {
+			return append(head, span{s.Text[:n], s.Ink})
+		}
+		head = append(head, s)
+		n -= len(s.Text)
+	}
+	return head
+}
+
 // withEllipsis marks the text as cut, unless it already ends in an ellipsis.
 func (ss spans) withEllipsis() spans {
 	for _, s := range slices.Backward(ss) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
 	"conclave/tui/internal/detail"
@@ -37,10 +38,10 @@ func (p *painter) waitForPicture(g *detail.WaitGraph) picture {
 	// Even on a short screen, there is a row for an arc and one for a rule.
 	maxRows := max(p.c.H*2/5, boxRows+2)
 	rows := maxRows
-	if l := fitGraph(g, p.c.W-pictureMargins, maxRows); l != nil {
+	if l := fitGraph(g, p.sceneKeys(), p.c.W-pictureMargins, maxRows); l != nil {
 		rows = min(l.height()+len(g.Rules), maxRows)
 	}
-	draw := func(a canvas.Area) { drawWaitFor(a, g) }
+	draw := func(a canvas.Area) { drawWaitFor(a, g, p.sceneKeys()) }
 	return picture{
 		wantedHeight:      titleRows + rows,
 		minCardHeight:     minCardHeight,
@@ -49,12 +50,12 @@ func (p *painter) waitForPicture(g *detail.WaitGraph) picture {
 	}
 }
 
-func drawWaitFor(a canvas.Area, g *detail.WaitGraph) {
+func drawWaitFor(a canvas.Area, g *detail.WaitGraph, keys *keyfit.Set) {
 	w, h := a.W-pictureMargins, a.H-titleRows
 	// A row is kept for the latest rule.
-	l := fitGraph(g, w, h-min(len(g.Rules), 1))
+	l := fitGraph(g, keys, w, h-min(len(g.Rules), 1))
 	if l == nil {
-		drawWaitList(a, g)
+		drawWaitList(a, g, keys)
 		return
 	}
 	body := drawGraphTitle(a, g, len(l.boxes))
@@ -107,13 +108,13 @@ func ruleLines(g *detail.WaitGraph, h int) (lines []string) {
 
 // drawWaitList draws the cycle, or else the first wait, as text. It is for a graph whose boxes do
 // not fit.
-func drawWaitList(a canvas.Area, g *detail.WaitGraph) {
+func drawWaitList(a canvas.Area, g *detail.WaitGraph, keys *keyfit.Set) {
 	// Without a cycle, the first transaction waits for the second.
 	path := g.Txns[:max(g.CycleLen, 2)]
 	body := drawGraphTitle(a, g, len(path))
 	// The last format is the narrowest.
 	format := graphFormats[len(graphFormats)-1]
-	format.keys = keysOfGraph(g)
+	format.keys = keys
 	var text spans
 	for i := range path {
 		t, next := &path[i], &path[(i+1)%len(path)]

@@ -31,7 +31,7 @@ type graphFormat struct {
 	isBrief             bool // "✗" for "✗ victim", and "n2" for "at n2"
 	hasOnlyArcs         bool // arcs need less width than arrows, and more rows
 
-	keys *keyfit.Set // of the whole graph
+	keys *keyfit.Set // of the whole scene
 }
 
 // graphFormats is in order of preference.
@@ -140,8 +140,7 @@ const minBoxAndGap = 8
 
 // fitGraph returns the layout of as many transactions as fit in w columns and h rows. It returns
 // nil if the cycle does not fit, or not even one wait.
-func fitGraph(g *detail.WaitGraph, w, h int) *graphLayout {
-	keys := keysOfGraph(g)
+func fitGraph(g *detail.WaitGraph, keys *keyfit.Set, w, h int) *graphLayout {
 	// A wait needs two transactions.
 	for n := min(len(g.Txns), w/minBoxAndGap); n >= max(g.CycleLen, 2); n-- {
 		order := orderTxns(g, n)
@@ -156,15 +155,6 @@ func fitGraph(g *detail.WaitGraph, w, h int) *graphLayout {
 		}
 	}
 	return nil
-}
-
-func keysOfGraph(g *detail.WaitGraph) *keyfit.Set {
-	return keyfit.Lazy(func() (keys []string) {
-		for i := range g.Waits {
-			keys = append(keys, g.Waits[i].Key)
-		}
-		return keys
-	})
 }
 
 // orderTxns orders the first n transactions so that many waits are between neighbours, and lead to

@@ -67,7 +67,7 @@ func TestNarrowGraphHasEachWaitBetweenItsBoxes(t *testing.T) {
 			g.Waits[i].IsOver = r.IntN(5) == 0
 		}
 		w, h := 57+r.IntN(40), 4+r.IntN(6)
-		l := fitGraph(g, w, h)
+		l := fitGraph(g, nil, w, h)
 		if l == nil {
 			return
 		}
@@ -133,7 +133,7 @@ func waitsOf(l *graphLayout, a canvas.Area) (waits []string) {
 
 func TestLegendAndBoxesOfTheWaitForGraph(t *testing.T) {
 	draw := func(g *detail.WaitGraph, h int) []string {
-		return drawn(80, h, func(a canvas.Area) { drawWaitFor(a, g) })
+		return drawn(80, h, func(a canvas.Area) { drawWaitFor(a, g, nil) })
 	}
 	checkInOrder(t, draw(graphOf("12", 2, "12 21"), 5), "a cycle: deadlock", "╰─", "─ X(A) at n1 ─")
 	checkInOrder(t, draw(graphOf("123", 0, "12 32"), 4), "T1 │─", "▸│ T2 │◂", "─│ T3")

@@ -3,6 +3,7 @@ package screen
 import (
 	"strings"
 
+	"conclave/internal/text/kvtext"
 	"conclave/repl/result"
 	"conclave/tui/internal/detail"
 	"conclave/tui/style"
@@ -18,7 +19,7 @@ const maxWarningRows, maxFixRows, messageIndent = 4, 3, 2
 func (p *painter) warningLines() (lines []displayLine) {
 	facts := detail.FactsOf(&p.s.Step)
 	for _, message := range facts.Warnings {
-		lines = append(lines, p.messageLines("warning: "+message, style.Doubt)...)
+		lines = append(lines, p.messageLines("warning: "+kvtext.Requote(message), style.Doubt)...)
 	}
 	if facts.Hint != "" {
 		lines = append(lines, p.messageLines("hint: "+facts.Hint, style.Text)...)
