@@ -20,7 +20,7 @@ import (
 // what a ROLLBACK would cancel, which is not the transaction that blocks it.
 func (w *wait) busyError(s *Sessions) *Error {
 	on := w.waitsFor()
-	err := errs.New(errcode.Busy, "%s is still waiting %s.", w.result.Statement, w.cause(s.cluster))
+	err := errs.New(errcode.Busy, "%s is still waiting %v.", w.result.Statement, w.cause(s.cluster))
 	if stmt.IsPaused(*on) {
 		return err
 	}

@@ -31,7 +31,7 @@ func (d *Driver) namedMessage(f *session.Failure) string {
 	for _, r := range slices.Backward(d.recentResults) {
 		isOnLine := r.File == f.File && r.Line == f.Line
 		if isOnLine && r.Error != nil && !isA[lang.Expect](r.Stmt) {
-			return d.namer().Rename(r.Error, f.Message)
+			return txnname.Rename(d.namer(), r.Error, f.Message)
 		}
 	}
 	return f.Message

@@ -83,7 +83,7 @@ func Sprintf(h Holder, format string, args ...any) string {
 }
 
 // Rename returns the message of h, or a part of it, with names in the recorded sentences.
-func (n Namer) Rename(h Holder, message string) string {
+func Rename(n Namer, h Holder, message string) string {
 	var pairs []string
 	for m := h.mentionList().latest; m != nil; m = m.earlier {
 		pairs = append(pairs, m.sentence.Named(nil), m.sentence.Named(n))
