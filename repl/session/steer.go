@@ -120,6 +120,7 @@ func (s *Sessions) Control(st lang.Stmt, emit func(*Result)) {
 func (s *Sessions) steer(st lang.Stmt, emit func(*Result)) {
 	call := &callState{client: &client{}, emit: emit, before: s.counters(), generation: s.generation}
 	call.Result = Result{Stmt: st, Status: OK}
+	call.IsSteered = true
 	e := journal.Entry{Statement: lang.Statement{Node: st}, At: Place{File: "-"}, Steered: true}
 	call.entry, _ = s.record(&e, lang.Canonical(st), call.client)
 	s.runningEntry, s.startCounters, s.interrupted = call.entry, call.before, false

@@ -58,7 +58,7 @@ func (a *Admin) Step(call *stmt.Call, st lang.Step) *result.Error {
 		return a.stepNode(call, st)
 	}
 	n := int(min(st.N.V, math.MaxInt32))
-	describe := a.eventDescriber()
+	describe := a.eventDescriber(call)
 	// v.Taken is the number of events run, and v.Whole is false if the user interrupted. RecordStop
 	// journals an interruption and returns its argument.
 	v := a.cluster.Step(n)
@@ -77,7 +77,11 @@ func (a *Admin) Step(call *stmt.Call, st lang.Step) *result.Error {
 
 // eventDescriber returns a function that describes the events that run next. The first may be the rest
 // of a paused event.
-func (a *Admin) eventDescriber() func(engine.StepView) []string {
+func (a *Admin) eventDescriber(call *stmt.Call) func(engine.StepView) []string {
+	// Describing the events of a large statement takes longer than running them.
+	if call.IsSteered {
+		return func(engine.StepView) []string { return nil }
+	}
 	held, _ := a.cluster.PausedAt()
 	isAtStop := enginehook.Engine.AtStop(a.cluster)
 	return func(v engine.StepView) []string {
@@ -156,7 +160,7 @@ func (a *Admin) describeProgress(before uint64) string {
 
 // StepTimer runs STEP TIMER, which can start an election that no statement waits for.
 func (a *Admin) StepTimer(call *stmt.Call, _ lang.StepTimer) *result.Error {
-	describe := a.eventDescriber()
+	describe := a.eventDescriber(call)
 	v := a.cluster.StepOrAdvance()
 	a.Host.RecordStop(v.Whole)
 	if v.Taken == 0 {
@@ -168,7 +172,7 @@ func (a *Admin) StepTimer(call *stmt.Call, _ lang.StepTimer) *result.Error {
 
 // StepPoint runs STEP POINT.
 func (a *Admin) StepPoint(call *stmt.Call, _ lang.StepPoint) *result.Error {
-	describe := a.eventDescriber()
+	describe := a.eventDescriber(call)
 	v := enginehook.Engine.StepPoint(a.cluster)
 	a.Host.RecordStop(v.Whole)
 	if v.Taken == 0 {

@@ -22,6 +22,9 @@ type Call struct {
 	Client *Client // the session that runs it
 	Place  Place
 	Result result.Result // the handler fills it in
+
+	// IsSteered means that a user interface runs the statement, and discards its result.
+	IsSteered bool
 }
 
 // RolledBack is the Result.Outcome of a rollback.
