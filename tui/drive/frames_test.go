@@ -335,8 +335,13 @@ func (run *frameRun) checkPhase(node string, phase detail.RolePhase, log []engin
 			agrees = has(where(ofAllNodes, isDurable), "COMMIT", "COMMITTED")
 		}
 	case state == "PREPARED":
-		// A follower applies an entry only when it learns that the entry is committed.
-		agrees = has(durable, "PREPARED") && (!hasFinished || phase.Role == detail.Replica)
+		// A replica applies an entry only when it learns that the entry is committed. So does a leader
+		// that has restarted, and that does not serve yet.
+		isServed := slices.ContainsFunc(c.InDoubt(), func(p engine.InDoubtView) bool {
+			return p.Txn == txn && p.Node == node
+		})
+		mayLag := c.Replicas() > 1 && !isServed
+		agrees = has(durable, "PREPARED") && (!hasFinished || mayLag)
 	case state == "PREPARING":
 		agrees = c.Replicas() > 1 || !has(durable, "PREPARED")
 	case state == "COMMITTING":
