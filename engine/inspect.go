@@ -99,9 +99,11 @@ func (hooks) TxnEvents(c *Cluster, txn uint64) []TraceView {
 	return inspect.TxnEvents(schedOf(c), txn)
 }
 
-// TraceOfKinds returns the latest trace events of the kinds in two lists. It stops once it has n of the
+// TraceOfKinds returns the latest events of the kinds in two lists. It stops once it has n of the
 // kinds in counted, unless n is 0. isWhole reports whether the trace still has every event.
-func (hooks) TraceOfKinds(c *Cluster, n int, counted, others []TraceKind) (events []TraceView, isWhole bool) {
+func (hooks) TraceOfKinds(
+	c *Cluster, n int, counted, others []TraceKind,
+) (events []TraceView, isWhole bool) {
 	defer lock(c).Unlock()
 	return inspect.TraceOfKinds(schedOf(c), n, counted, others)
 }

@@ -106,8 +106,8 @@ func TraceOf(sched *scheduler.Scheduler, txn uint64, omitsEarlierWork bool) []vi
 	return traceViews(recorder, selected)
 }
 
-// TraceOfKinds returns the latest events of the kinds in two lists. It stops once it has n of the kinds
-// in counted, unless n is 0. isWhole reports whether the trace still has every event.
+// TraceOfKinds returns the latest events of the kinds in two lists. It stops once it has n of the
+// kinds in counted, unless n is 0. isWhole reports whether the trace still has every event.
 func TraceOfKinds(
 	sched *scheduler.Scheduler, n int, counted, others []effect.What,
 ) (events []view.Trace, isWhole bool) {
