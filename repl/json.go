@@ -3,6 +3,7 @@ package repl
 import (
 	"strconv"
 
+	"conclave/internal/sessionapi/celltext"
 	"conclave/internal/sessionapi/play"
 	"conclave/internal/sessionapi/walrows"
 	"conclave/internal/text/phrase"
@@ -207,7 +208,7 @@ func (o *jsonWriter) row(t *result.Table, row []result.Cell) {
 			o.cell(t.Columns[c], cell)
 		}
 	}
-	if r := recordOf(t, row); r != nil && r.Payload.NumWrites > 0 {
+	if r := celltext.RecordOf(t, row); r != nil && r.Payload.NumWrites > 0 {
 		o.key("writes").raw(string(walrows.AppendWrites(nil, &r.Payload)))
 		if n := walrows.NumOmitted(&r.Payload); n > 0 {
 			o.key("more_writes").int(int64(n))

@@ -2,13 +2,8 @@ package repl
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 
-	"conclave/engine/view"
-	"conclave/internal/explain/recordtext"
-	"conclave/internal/protocol/timestamp"
-	"conclave/internal/sessionapi/walrows"
+	"conclave/internal/sessionapi/celltext"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -30,12 +25,8 @@ func (t *Text) appendTable(dst []byte, tab *result.Table) []byte {
 		texts, widths = append(texts, col.Name), append(widths, phrase.Width(col.Name))
 	}
 	for _, row := range tab.Rows {
-		record := recordOf(tab, row)
-		for c, cell := range row {
-			if record != nil && tab.Columns[c].Name == "detail" {
-				cell.S = recordtext.WithWholeKeys(cell.S, &record.Payload)
-			}
-			text := cellText(tab.Columns[c], cell)
+		for c := range row {
+			text := celltext.Of(tab, row, c)
 			texts, widths[c] = append(texts, text), max(widths[c], min(phrase.Width(text), maxColumnWidth))
 		}
 	}
@@ -47,15 +38,6 @@ func (t *Text) appendTable(dst []byte, tab *result.Table) []byte {
 		dst, texts = t.appendRow(dst, plain, tab.Columns, texts[:len(row)], widths), texts[len(row):]
 	}
 	return dst
-}
-
-// recordOf returns the log record that a row of WAL describes, and nil for any other row.
-func recordOf(tab *result.Table, row []result.Cell) *view.Record {
-	const nodeColumn, lsnColumn = 0, 1
-	if !walrows.HasRecords(tab) || len(row) <= lsnColumn {
-		return nil
-	}
-	return walrows.Find(tab, row[nodeColumn].S, uint64(row[lsnColumn].N))
 }
 
 // widenColumns widens each column to its longest cell with which the table still fits the screen.
@@ -70,7 +52,7 @@ func (t *Text) widenColumns(widths []int, tab *result.Table) {
 	}
 	for _, row := range tab.Rows {
 		for c, cell := range row {
-			more := phrase.Width(cellText(tab.Columns[c], cell)) - widths[c]
+			more := phrase.Width(celltext.Format(tab.Columns[c], cell)) - widths[c]
 			if more > 0 && more <= free {
 				widths[c] += more
 				free -= more
@@ -106,36 +88,6 @@ func (t *Text) appendRow(dst []byte, style textStyle, cols []result.Column, text
 		dst = t.Style.paint(dst[:from], style, string(dst[from:]))
 	}
 	return append(dst, '\n')
-}
-
-// cellText formats a cell. User data is quoted as it would be typed, so that an empty string is
-// visible and the string "NIL" is not mistaken for a missing value.
-func cellText(col result.Column, c result.Cell) string {
-	switch {
-	case c.State == result.Absent:
-		return ""
-	case col.SQL && c.State == result.Null:
-		return "NULL"
-	case col.SQL && col.Kind == result.Bool:
-		return strconv.FormatBool(c.B)
-	case col.SQL && col.Kind != result.Number:
-		return lang.Quote(c.S, "NULL")
-	case c.State == result.Null:
-		return "NIL"
-	case col.Kind == result.Number && strings.HasSuffix(col.Name, "_ts") && !col.SQL:
-		return timestamp.Format(uint64(c.N))[1:]
-	case col.Kind == result.Number:
-		return strconv.FormatInt(c.N, 10)
-	case col.Kind == result.Bool && c.B:
-		return "yes"
-	case col.Kind == result.Bool:
-		return "no"
-	case col.Kind == result.List:
-		return lang.Escape(strings.Join(c.L, ", "))
-	case col.Data:
-		return quoteData(c.S)
-	}
-	return lang.Escape(c.S)
 }
 
 // quoteData returns a key or value as it would be typed.

@@ -177,6 +177,7 @@ func TestJSONHasNoBackslashes(t *testing.T) {
 	s := newHarness(t, "", 160, 50)
 	s.enter(`MSET ann '{"name":"Ann"}' b NIL c "" d '"NIL"' e "x\ty"`, "GET ann", "GET f")
 	s.shows(`ann={"name":"Ann"}`, `→ {"name":"Ann"}`, `b="NIL"`, `c=""`, `d='"NIL"'`, `e="x\ty"`, "→ NIL").hides(`\"`)
+	s.shows(`, b="NIL", c="", `)
 	s.enter("VERSIONS ann").shows(`'{"name":"Ann"}'`).hides(`\"`)
 	s.enter("CREATE TABLE doc (id INT PRIMARY KEY, body TEXT);", `INSERT INTO doc VALUES (1, '{"a": 1}');`)
 	s.shows(`body='{"a": 1}'`).hides(`\"`)
@@ -187,4 +188,11 @@ func TestWideValueOutsideFocusIsCut(t *testing.T) {
 	s := newHarness(t, "", 120, 50)
 	s.enter("PUT ann "+wide("older"), "PUT bob "+wide("newer"), "PUT max 1", "PUT zoe 1", "GET bob")
 	s.shows(`end" @4`).hides(`end" @2`)
+}
+
+func TestTablesWrapLongValues(t *testing.T) {
+	s := newHarness(t, "", 80, 40).enter(`PUT blog '` + strings.Repeat("lorem ipsum ", 20) + `the  end'`)
+	s.enter("VERSIONS blog").shows(`"lorem ipsum`, "txn  node", "T1   n1", `end"`)
+	s.enter("GET blog").shows(`end"`)
+	s.enter("SCAN a c").shows(`end"`)
 }

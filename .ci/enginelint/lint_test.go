@@ -51,6 +51,7 @@ var shared = []string{
 	protocolPkg, "internal/engineapi/autocommit", "internal/engineapi/hooktype",
 	"internal/engineapi/crashpoint", "internal/engineapi/operation", "internal/protocol/repair",
 	"internal/protocol/timestamp", "internal/protocol/keyspan", "internal/osfile/asyncsync", "internal/osfile/signals",
+	"internal/text/excerpt",
 }
 
 // tables lists the shared packages whose code runs within the state machines.

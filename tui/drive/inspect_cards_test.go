@@ -409,6 +409,9 @@ func (k *cardInspection) wantRecord(r engine.RecordView) scene.Record {
 	}
 	writes := mapped(shown, func(w view.Write) view.Write {
 		w.Value = cmp.Or(onlyIf(strings.HasPrefix(w.Key, "saga/"), "…"), w.Value, `""`)
+		if w.Value == "NIL" {
+			w.Value = `"NIL"`
+		}
 		return w
 	})
 	p.Writes = view.ListOf(writes...)

@@ -162,11 +162,11 @@ func fitWrite(w view.Write) view.Write {
 	return w
 }
 
-// quoteIfAmbiguous returns a value as a record shows it, which is as it is stored. Only the empty
-// value is quoted, and so is a value that looks quoted. An SQL row loses its backslashes.
+// quoteIfAmbiguous returns a value as a record shows it, which is as it is stored. The empty value and the
+// word NIL are quoted, and so is a value that looks quoted. An SQL row loses its backslashes.
 func quoteIfAmbiguous(value string) string {
 	switch {
-	case value == "", value[0] == '"', value[0] == '\'':
+	case value == "", strings.EqualFold(value, "NIL"), value[0] == '"', value[0] == '\'':
 		return formatData(value)
 	case detail.IsRow(value):
 		return kvtext.Requote(value)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"unicode/utf8"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
@@ -14,7 +15,7 @@ import (
 	"conclave/internal/engineapi/autocommit"
 	"conclave/internal/protocol"
 	"conclave/internal/protocol/repair"
-	"conclave/internal/text/keyfit"
+	"conclave/internal/text/excerpt"
 )
 
 // ErrRolledBack is the result of a statement whose transaction was rolled back while it waited.
@@ -364,7 +365,7 @@ func describeStatementFailure(id base.TxnID, reason msg.Reason) *base.Sentence {
 		return base.Sentencef("the value of %s does not meet the condition.", reason.Key)
 	case msg.NoSavepoint:
 		return base.Sentencef("%v has no savepoint %s. SAVEPOINT creates one; names are case-sensitive.",
-			id, quote(keyfit.Alone(reason.Key)))
+			id, quote(reason.Key))
 	case msg.SnapshotTooOld:
 		return base.Sentencef("versions below %v were garbage-collected: cannot read at %v.",
 			reason.TS, reason.ReadTS)
@@ -421,24 +422,29 @@ func (b Builder) describeDeadlock(reason msg.Reason) *base.Sentence {
 // ConditionFailed returns the error for a CPUT that found an unexpected value.
 func (b Builder) ConditionFailed(op *view.Op, reply *txn.Reply) error {
 	actual, expected := "has no value", "but no value was expected"
-	values := keyfit.Of()
+	var values []string
 	if reply.Found && op.Old != nil {
-		values = keyfit.Of(reply.Version.Value.Data, *op.Old)
+		values = []string{reply.Version.Value.Data, *op.Old}
 	}
 	if reply.Found {
-		actual = "is " + quote(values.Fit(reply.Version.Value.Data, keyfit.Width))
+		actual = "is " + quote(reply.Version.Value.Data, values...)
 	}
 	if op.Old != nil {
-		expected = "not " + quote(values.Fit(*op.Old, keyfit.Width))
+		expected = "not " + quote(*op.Old, values...)
 	}
 	e := b.errorf(view.ErrConditionFailed, "%s %s, %s.", op.Key, actual, expected)
 	e.Key, e.Node = op.Key, b.nodeOf(op.Key)
 	return e
 }
 
-// quote formats a value for a message. It quotes one that is empty, contains white space or could
-// be mistaken for NIL.
-func quote(value string) string {
+// quote formats a value for a message. A long value keeps the part in which it differs from the
+// message's other values. It quotes one that is empty, contains white space or could be mistaken
+// for NIL.
+func quote(value string, all ...string) string {
+	const maxRunes = 60
+	if len(value) > maxRunes {
+		value, _ = excerpt.NewSet(all, utf8.RuneCountInString).Fit(value, maxRunes)
+	}
 	if value == "" || strings.EqualFold(value, "nil") || strings.ContainsAny(value, " \t\n") {
 		return `"` + value + `"`
 	}

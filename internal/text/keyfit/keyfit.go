@@ -1,17 +1,15 @@
 // Package keyfit shortens keys that are shown together, so that different keys look different. It
-// cuts what a key has in common with the others, and keeps the places at which it differs:
-//
-//	https://example.com/users/00041/settings/email      …/users/00041/sett…
-//	https://example.com/users/00042/settings/email      …/users/00042/sett…
+// applies package excerpt, which keeps the words in which they differ, to the cells of a terminal
+// and to the keys within a sentence.
 //
 // Its input is text that is already quoted and escaped. Widths are in terminal cells.
 package keyfit
 
 import (
 	"slices"
-	"sort"
 	"strings"
 
+	"conclave/internal/text/excerpt"
 	"conclave/internal/text/phrase"
 )
 
@@ -28,8 +26,9 @@ const ellipsis = "…"
 
 // Set holds keys that are shown together. A nil Set is empty. A Set is not safe for concurrent use.
 type Set struct {
-	list func() []string // is nil once it has been called
-	keys []string        // sorted and distinct
+	list     func() []string // is nil once it has been called
+	keys     []string        // sorted and distinct
+	excerpts *excerpt.Set    // of keys; nil until a key needs it
 }
 
 // Of returns the set of the given keys.
@@ -69,12 +68,20 @@ func (s *Set) TryFit(key string, w int) (label string, isDistinct bool) {
 	if w <= 1 {
 		return phrase.Cut(key, w), false
 	}
+	if s == nil {
+		s = Of()
+	}
 	if !IsLong(key) {
 		if label, isDistinct = s.cutOneEnd(key, w); isDistinct {
 			return label, true
 		}
 	}
-	return excerptAround(key, s.branches(key), w)
+	if s.excerpts == nil {
+		s.excerpts = excerpt.NewSet(s.sorted(), phrase.Width)
+	}
+	label, isDistinct = s.excerpts.Fit(key, w)
+	// A sequence of emoji may be wider than its parts.
+	return phrase.Cut(label, w), isDistinct
 }
 
 // FitBetween fits key to the least width from lo to hi at which it is distinct, or else to hi.
@@ -96,41 +103,22 @@ func fits(text string, w int) bool { return len(text) <= w || len(phrase.Head(te
 // IsPath reports whether a key has parts, as accounts/7 and user:7 do.
 func IsPath(key string) bool { return strings.ContainsAny(key, "/:") }
 
-// cutOneEnd keeps the end of a path, and the start of any other key.
+// cutOneEnd keeps the end of a path, and the start of any other key. That is not distinct if it divides
+// a number, which would read as another.
 func (s *Set) cutOneEnd(key string, w int) (label string, isDistinct bool) {
 	kept, has := phrase.Head(key, w-1), strings.HasPrefix
 	label = kept + ellipsis
+	cut := len(kept)
 	if IsPath(key) {
 		kept, has = phrase.Tail(key, w-1), strings.HasSuffix
 		label = ellipsis + kept
+		cut = len(key) - len(kept)
+	}
+	if 0 < cut && cut < len(key) && strings.Trim(key[cut-1:cut+1], "0123456789") == "" {
+		return label, false
 	}
 	looksAlike := func(other string) bool { return has(other, kept) && other != key }
 	return label, !slices.ContainsFunc(s.sorted(), looksAlike)
-}
-
-// branches returns the offsets at which key first differs from each other key, in ascending order
-// and each once. They are the nodes on its path through a radix tree of the set.
-func (s *Set) branches(key string) (offsets []int) {
-	// The rivals are the keys that agree with key at every offset so far.
-	for rivals := s.sorted(); len(rivals) > 0; {
-		first, last := rivals[0], rivals[len(rivals)-1]
-		if first == key && last == key {
-			break
-		}
-		at := min(commonPrefixLen(key, first), commonPrefixLen(key, last))
-		offsets = append(offsets, at)
-		if at == len(key) {
-			break
-		}
-		rivals = withPrefix(rivals, key[:at+1])
-	}
-	return offsets
-}
-
-// withPrefix returns those of some sorted keys that begin with prefix.
-func withPrefix(keys []string, prefix string) []string {
-	keys = keys[sort.SearchStrings(keys, prefix):]
-	return keys[:sort.Search(len(keys), func(i int) bool { return !strings.HasPrefix(keys[i], prefix) })]
 }
 
 func commonPrefixLen(a, b string) (n int) {

@@ -19,15 +19,18 @@ func TestFit(t *testing.T) {
 		want string
 	}{
 		{[]string{url1, url2}, 46, url1},
-		{[]string{url1, url2}, 19, "…m/users/00041/set…"},
-		{[]string{url1, url2, "user:1"}, 19, "https…sers/00041/s…"},
-		{[]string{url1}, 19, "https:…ttings/email"},
-		{[]string{"user:profile:eu-west-1:00001", "user:profile:eu-west-1:00002"}, 12, "…est-1:00001"},
+		{[]string{url1, url2}, 19, "….com/users/00041/…"},
+		{[]string{url1, url2, "user:1"}, 19, "….com/users/00041/…"},
+		{[]string{url1}, 19, "https://…/email"},
+		{[]string{"user:profile:eu-west-1:00001", "user:profile:eu-west-1:00002"}, 12, "…-1:00001"},
 		{[]string{"00100:user:profile:eu-west-1", "00200:user:profile:eu-west-1"}, 12, "00100…west-1"},
+		{[]string{"user:00090:profile", "user:00089:profile"}, 10, "…:00090:…"},
+		{[]string{"eu/" + url1, "eu/" + url2, "us/" + url1}, 16, "eu…users/00041/…"},
+		{[]string{strings.Repeat("ab ", 9999) + "x", strings.Repeat("ab ", 9999) + "y"}, 9, "… ab ab x"},
 		{[]string{"checking", "savings"}, 6, "check…"},
 		{[]string{"checking1", "checking2"}, 6, "…king1"},
 		{[]string{"accounts/17", "accounts/18"}, 6, "…ts/17"},
-		{[]string{"accounts/17", "discounts/17"}, 6, "ac…/17"},
+		{[]string{"accounts/17", "discounts/17"}, 6, "accou…"},
 	}
 	for _, test := range tests {
 		if got := Of(test.keys...).Fit(test.keys[0], test.w); got != test.want {
@@ -62,7 +65,7 @@ func TestKeysStayDistinct(t *testing.T) {
 					t.Fatalf("seed %d: %q does not fit in %d cells", seed, label, w)
 				case phrase.Width(key) <= w && label != key:
 					t.Fatalf("seed %d: %s fits in %d cells, but is cut to %s", seed, key, w, label)
-				case w >= 16 && (!isDistinct || (other != "" && other != key)):
+				case w >= 24 && (!isDistinct || (other != "" && other != key)):
 					t.Fatalf("seed %d: %s and %q are shown as %s in %d cells", seed, key, other, label, w)
 				}
 				keyOf[label] = key

@@ -178,9 +178,17 @@ func (c *card) cutKey(key string, w int) (cut string, isReadable bool) {
 }
 
 // readableLines is ResultLines without the backslashes before double quotes. HELP keeps them,
-// because it explains them.
-func readableLines(r *result.Result, width int) []string {
-	lines := ResultLines(r, width)
+// because it explains them. A table with long keys or values is wrapped to w cells.
+func readableLines(r *result.Result, w int) []string {
+	lines := ResultLines(r, w)
+	// The lines of a table come first.
+	isTable := r.Rows != nil && r.Text == "" && r.Outcome == "" && len(lines) > len(r.Rows.Rows)
+	isTooWide := func(line string) bool { return phrase.Width(line) > w }
+	if isTable && slices.ContainsFunc(lines, isTooWide) {
+		if wrapped := wrapTable(r.Rows, w); wrapped != nil {
+			return append(wrapped, lines[1+len(r.Rows.Rows):]...)
+		}
+	}
 	if _, isHelp := r.Stmt.(lang.HelpOn); !isHelp {
 		for i := range lines {
 			lines[i] = kvtext.Requote(lines[i])

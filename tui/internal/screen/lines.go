@@ -101,7 +101,7 @@ func wrapLine(t string, w int) (lines []string) {
 	}
 	head := t[:gap+len(columnGap)]
 	available := w - phrase.Width(head)
-	if available < w/2 && slices.ContainsFunc(strings.Fields(t), keyfit.IsLong) {
+	if available < w/2 && slices.Collect(keyfit.LongWords(t)) != nil {
 		for _, line := range (spans{{t, style.Text}}).breakInto(w, len(columnGap)) {
 			lines = append(lines, line.text())
 		}

@@ -144,6 +144,9 @@ func (p *painter) omittedLabels(s *sequence.Merged, numCut int) []string {
 	n := s.NumOmitted + numCut
 	if s.IsLowerBound {
 		// The trace is too long to count them all.
+		if n <= 1 {
+			return []string{"… more", "…"}
+		}
 		return []string{fmt.Sprintf("… %d+ more", n), fmt.Sprintf("+%d+", n)}
 	}
 	if n == 0 {
