@@ -111,5 +111,5 @@ func TestReportSaysWhatItCounts(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.terminal("bob").run("PUT b 1")
-	checkMatch(t, "the report", s.stop(), "^1 commit, 0 aborts, 0 faults\nthat counts SQL and terminals, not statements")
+	checkMatch(t, "the report", s.stop(), "^1 commit, 0 aborts, 0 faults\nThese totals omit statements such as PUT")
 }

@@ -48,7 +48,7 @@ func (t totals) describeScope() string {
 	if !t.hasUncounted {
 		return ""
 	}
-	return "that counts SQL and terminals, not statements such as PUT from other clients\n"
+	return "These totals omit statements such as PUT from SQL clients or the dashboard.\n"
 }
 
 func (t *totals) count(o Outcome) {
