@@ -43,7 +43,14 @@ func (c *console) listSQL(r *session.Result) {
 
 // List implements database.Session.
 func (s *connSession) List(st database.ListedStatement) {
+	answer := s.keptAnswer
+	s.keptAnswer = nil
 	if s.language.observe == nil {
+		return
+	}
+	// A RESET replaces the session, and with it the answer.
+	if st.HasAnswer && answer != nil {
+		s.listSQL(answer)
 		return
 	}
 	r := &session.Result{Session: s.name, Statement: st.Text, Stmt: lang.Select{}, Status: session.OK}

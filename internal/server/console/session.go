@@ -31,6 +31,8 @@ type connSession struct {
 	second string
 	// terminal is nil unless the connection is that of `conclave connect`.
 	terminal *terminal
+	// keptAnswer is the result of a SQL statement whose client has no reply yet; see ShowAnswer.
+	keptAnswer *session.Result
 
 	running  statement                        // the command that has no result yet
 	done     func(conn.Result, *sqlerr.Error) // nil if there is none
@@ -112,7 +114,7 @@ func (s *connSession) SetWaiting(statement string, ticket *engine.Ticket) {
 	sessionhook.Sessions.SetWaiting(s.sessions, s.name, statement, ticket)
 }
 
-func (s *connSession) ShowAnswer(statement string, answer *exec.Answer, err *sqlerr.Error) {
+func (s *connSession) ShowAnswer(statement string, answer *exec.Answer, err *sqlerr.Error, keep bool) {
 	became := answer.Became
 	r := &session.Result{Statement: statement, Stmt: lang.Select{}, Became: &became, HasValue: true}
 	count, verb := answer.Count, exec.VerbOf(answer)
@@ -121,8 +123,8 @@ func (s *connSession) ShowAnswer(statement string, answer *exec.Answer, err *sql
 	}
 	r.Value.S, r.Told = strconv.Itoa(count), []string{phrase.Form(count, "row") + " " + verb}
 	s.show(r, err)
-	if err == nil {
-		s.listSQL(r)
+	if keep {
+		s.keptAnswer = r
 	}
 }
 

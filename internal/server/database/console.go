@@ -97,8 +97,8 @@ type Session interface {
 	// SetWaiting shows a statement as blocked on a ticket, or with nil, as not blocked.
 	SetWaiting(statement string, ticket *engine.Ticket)
 	// ShowAnswer and ShowEnd give a dashboard the outcome of a statement and of a transaction.
-	// commit is nil after a rollback.
-	ShowAnswer(statement string, answer *exec.Answer, err *sqlerr.Error)
+	// With keep, a later List can refer to the answer. commit is nil after a rollback.
+	ShowAnswer(statement string, answer *exec.Answer, err *sqlerr.Error, keep bool)
 	ShowEnd(commit *engine.CommitInfo, err *sqlerr.Error)
 	// List adds a statement to the dashboard's list of all results.
 	List(ListedStatement)

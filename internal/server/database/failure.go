@@ -19,10 +19,15 @@ type attempt struct {
 	isAborting bool
 	// ended is the transaction that the statement has ended, if any.
 	ended ListedTxn
+	// sent is the statement as the client has sent it. text differs while the server runs another one on its
+	// behalf, such as the check of deferred constraints.
+	sent string
+	// numAnswers counts the successful runs of sent. A COPY has one for each batch of rows.
+	numAnswers int
 }
 
 // Attempt names the statement to which a later Abort refers. text is "" if there is none.
-func (c *Conn) Attempt(text string) { c.attempt = attempt{text: text} }
+func (c *Conn) Attempt(text string) { c.attempt = attempt{text: text, sent: text} }
 
 // Abort logs that the attempted statement has failed with err, and fails the transaction.
 func (c *Conn) Abort(err *sqlerr.Error) {

@@ -78,7 +78,7 @@ func (c *Conn) Run(call *exec.Call, text string) (*exec.Answer, *sqlerr.Error) {
 	defer c.unlockAndDelay()
 	c.setQuery(text)
 	if text != "" {
-		c.attempt = attempt{text: text, args: call.Args}
+		c.attempt = attempt{text: text, args: call.Args, sent: c.attempt.sent, numAnswers: c.attempt.numAnswers}
 	}
 	if call.Prepared.Statement.Definition != nil { // before its snapshot
 		c.db.sequences.giveBackAll()
@@ -110,7 +110,7 @@ func (c *Conn) Run(call *exec.Call, text string) (*exec.Answer, *sqlerr.Error) {
 		}
 	}
 	if c.db.hasDashboard {
-		c.session.ShowAnswer(text, &r.Answer, err)
+		c.showAnswer(text, &r.Answer, err)
 	}
 	if err != nil {
 		c.Release()

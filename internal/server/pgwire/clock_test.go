@@ -118,7 +118,7 @@ func (c observedConsole) NewSession(application string) database.Session {
 	return observedSession{c.Console.NewSession(application), c.s}
 }
 
-func (o observedSession) ShowAnswer(statement string, _ *exec.Answer, err *sqlerr.Error) {
+func (o observedSession) ShowAnswer(statement string, _ *exec.Answer, err *sqlerr.Error, _ bool) {
 	o.s.shown = append(o.s.shown, fmt.Sprint(strings.Fields(statement)[0], " ", err == nil))
 }
 

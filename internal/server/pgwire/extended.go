@@ -161,6 +161,7 @@ func (c *connection) handleExecute(m *pgproto3.Execute) *sqlerr.Error {
 		return err
 	}
 	st := p.Statement // the end of a transaction clears its portals
+	isResumed := p.HasReplied()
 	result, err := c.sql.ExecutePortal(p, int(int32(m.MaxRows)))
 	if err = c.endStatement(err); err != nil {
 		c.withdrawBind(p, err)
@@ -169,10 +170,12 @@ func (c *connection) handleExecute(m *pgproto3.Execute) *sqlerr.Error {
 	if err := c.sendRows(p.Statement, result, p.Formats); err != nil {
 		return err
 	}
+	if !isResumed {
+		c.db.ListSuccess(st, result.Tag)
+	}
 	if result.Tag == "" {
 		c.send(&pgproto3.PortalSuspended{})
 	} else {
-		c.db.ListSuccess(st, result.Tag)
 		c.sendTag(result.Tag)
 	}
 	return nil

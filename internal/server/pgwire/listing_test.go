@@ -2,18 +2,20 @@ package pgwire
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
 	"conclave/internal/server/console"
+	"conclave/internal/server/database"
 	"conclave/internal/sessionapi/live"
 	"conclave/repl/session"
 )
 
-func TestDashboardGetsEveryStatementOnce(t *testing.T) {
-	s := startServer(t, Config{})
+// observeListing returns a function that returns the statements that a dashboard has got, one a line.
+func observeListing(db *database.DB) func() string {
 	var listed []string
-	cluster := console.Live(s.db)
+	cluster := console.Live(db)
 	cluster.Lock()
 	cluster.(live.ResultSource).ObserveResults(func(_ *session.Sessions, r *session.Result, _ bool) {
 		outcome := r.Outcome
@@ -23,7 +25,16 @@ func TestDashboardGetsEveryStatementOnce(t *testing.T) {
 		listed = append(listed, strings.Join(strings.Fields(fmt.Sprintln(r.Txn, r.Statement, outcome)), " "))
 	})
 	cluster.Unlock()
+	return func() string {
+		cluster.Lock()
+		defer cluster.Unlock()
+		return strings.Join(listed, "\n")
+	}
+}
 
+func TestDashboardGetsEveryStatementOnce(t *testing.T) {
+	s := startServer(t, Config{})
+	listed := observeListing(s.db)
 	c := s.connectAs("admin:teacher")
 	c.script(`CREATE TABLE t (id int PRIMARY KEY) => CREATE TABLE
 		BEGIN; INSERT INTO t VALUES (1); COMMIT => ~COMMIT
@@ -39,8 +50,6 @@ func TestDashboardGetsEveryStatementOnce(t *testing.T) {
 		}
 	}
 
-	cluster.Lock()
-	defer cluster.Unlock()
 	// The server's own transactions come first.
 	const want = `T3 CREATE TABLE t (id int PRIMARY KEY)
 BEGIN
@@ -54,7 +63,28 @@ CONCLAVE RESET
 BEGIN
 SHOW timezone
 COMMIT committed`
-	if got := strings.Join(listed, "\n"); got != want {
+	if got := listed(); got != want {
+		t.Errorf("the dashboard got:\n%s\nwant:\n%s", got, want)
+	}
+}
+
+func TestDashboardGetsWhatTheClientGets(t *testing.T) {
+	s := startServer(t, Config{})
+	c := s.connectAs("admin:teacher")
+	c.script(`CREATE TABLE p (id int PRIMARY KEY) => CREATE TABLE
+		CREATE TABLE t (id int REFERENCES p DEFERRABLE INITIALLY DEFERRED) => CREATE TABLE
+		INSERT INTO p VALUES (1) => ~INSERT`)
+	listed := observeListing(s.db)
+	c.script(`INSERT INTO t VALUES (1) => ~INSERT
+		INSERT INTO t VALUES (2) => 23503
+		SET statement_timeout = 200 => SET
+		SELECT pg_sleep(600) => 57014`)
+
+	const want = `INSERT INTO t VALUES (1)
+INSERT INTO t VALUES (2) 23503
+SET statement_timeout = 200
+SELECT pg_sleep(600) 57014`
+	if got := regexp.MustCompile(`T\d+ `).ReplaceAllString(listed(), ""); got != want {
 		t.Errorf("the dashboard got:\n%s\nwant:\n%s", got, want)
 	}
 }

@@ -36,6 +36,9 @@ type Portal struct {
 	inputCharge, resultCharge memory.Charge // for the statement with its arguments, and the rows
 }
 
+// HasReplied reports whether the portal has answered an Execute message.
+func (p *Portal) HasReplied() bool { return p.hasReplied }
+
 // checkPortalName returns an error unless a portal with this name can be opened.
 func (c *Conn) checkPortalName(name string) *sqlerr.Error {
 	switch {
