@@ -40,7 +40,7 @@ func (m *model) openFocused() tea.Cmd {
 	}
 	isCardHidden := m.overlays.isTop(screen.HelpKeys)
 	if node := m.focusedNode(); node != nil && !isCardHidden {
-		m.openNode(node.Name)
+		m.openNode(node)
 	}
 	if m.overlays.isOpen() {
 		// The overlay is the node's, or an earlier one that covers the focused panel.
@@ -85,7 +85,8 @@ func rowOfNextLine(s *scene.Script) (row int) {
 }
 
 // openNode replaces all overlays by the log of a node, or by its keys if the log is open already.
-func (m *model) openNode(name string) {
+func (m *model) openNode(node *scene.Node) {
+	name := node.Name
 	var o screen.Overlay
 	var hidden int
 	if m.overlays.isTop(screen.NodeLog) {
@@ -100,6 +101,7 @@ func (m *model) openNode(name string) {
 		o.Title += fmt.Sprintf("   (%d more not shown)", hidden)
 	}
 	screen.SetOmitted(&o, hidden)
+	screen.SetNodeState(&o, isDown(*node), m.scene.Step.Cards[name].Checkpoint)
 	// The log and the keys share their filter.
 	var filter screen.Input
 	if m.overlays.isTop(screen.NodeLog) || m.overlays.isTop(screen.KeyHistory) {

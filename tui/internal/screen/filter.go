@@ -15,7 +15,8 @@ import (
 
 // This file filters the events, the records of a log, the keys and the results. A filter keeps the
 // items that contain each of its words, ignoring case. It is applied before they are formatted, so
-// that it does not depend on where a row is cut or wrapped.
+// that it does not depend on where a row is cut or wrapped. The text of an item may be cut already,
+// as after the 64th write of a record, so a filter counts the items that it has searched only in part.
 
 // FilterOf returns the filter of what is on top: that of an overlay, or else that of the events. It
 // returns nil if the overlay has none.
@@ -50,27 +51,36 @@ func (q query) matches(parts ...string) bool {
 	return !slices.ContainsFunc(q, func(word string) bool { return !strings.Contains(text, word) })
 }
 
-// keepMatching returns the items whose texts match q.
-func keepMatching[T any](items []T, q query, textsOf func(*T) []string) (kept []T) {
+// isCut reports whether a text has an ellipsis, which marks every omission.
+func isCut(text string) bool { return strings.Contains(text, "…") }
+
+// keepMatching returns the items whose texts match the filter of found, and counts them there.
+func keepMatching[T any](found *searchResult, items []T, textsOf func(*T) []string) (kept []T) {
+	q := parseQuery(found.filter)
+	found.numMatches, found.numSearched = len(items), len(items)
 	if len(q) == 0 {
 		return items
 	}
 	for i := range items {
-		if q.matches(textsOf(&items[i])...) {
+		texts := textsOf(&items[i])
+		if q.matches(texts...) {
 			kept = append(kept, items[i])
+		} else if slices.ContainsFunc(texts, isCut) {
+			found.numPartial++
 		}
 	}
+	found.numMatches = len(kept)
 	return kept
 }
 
 // Matching returns the events that contain every word of filter, ignoring case.
 func Matching(events []scene.Event, filter string) []scene.Event {
-	q := parseQuery(filter)
-	return slices.DeleteFunc(slices.Clone(events), func(e scene.Event) bool {
-		// The filter "T4" also finds an event whose text does not name its transaction.
-		return !q.matches(e.Node, e.Words, txnText("", e.Txn))
-	})
+	matches, _ := searchEvents(events, filter)
+	return slices.Clone(matches)
 }
+
+// eventTexts lets the filter "T4" also find an event whose words do not name its transaction.
+func eventTexts(e *scene.Event) []string { return []string{e.Node, e.Words, txnText("", e.Txn)} }
 
 // txnText returns what the screen calls a transaction, or "" for transaction 0.
 func txnText(name string, id uint64) string {
@@ -93,6 +103,10 @@ func keyTexts(k *scene.Key) []string {
 	for _, v := range k.Versions {
 		texts = append(texts, timestamp.Format(v.TS), valueOf(v.Value, v.Deleted))
 	}
+	if k.Older > 0 {
+		// The older versions are omitted.
+		texts = append(texts, "…")
+	}
 	return texts
 }
 
@@ -102,6 +116,7 @@ type searchResult struct {
 	noun                    string // of an item
 	numMatches, numSearched int
 	numOmitted              int // the items that exist, but were not searched
+	numPartial              int // the searched items that do not match, but whose text is cut
 }
 
 // String returns a label such as "/bob: 3 of 500 keys, 20 more not searched", or "" without a filter.
@@ -115,6 +130,9 @@ func (s searchResult) String() string {
 	if s.numOmitted > 0 {
 		label += ", " + phrase.Number(s.numOmitted) + " more not searched"
 	}
+	if s.numPartial > 0 {
+		label += ", " + phrase.Number(s.numPartial) + " searched only in part"
+	}
 	return label
 }
 
@@ -122,17 +140,22 @@ func (s searchResult) isInVain() bool { return s.numMatches == 0 && s.String() !
 
 // noMatchLines returns what replaces the rows if none matches.
 func (s searchResult) noMatchLines() []displayLine {
-	if s.numOmitted == 0 {
-		return []displayLine{dimLine("No " + s.noun + " matches the filter.")}
+	verdict := "No " + s.noun + " matches the filter."
+	if s.numOmitted > 0 {
+		verdict = fmt.Sprintf("The filter matches none of the %s searched, out of %s.",
+			phrase.Count(s.numSearched, s.noun), phrase.Number(s.numSearched+s.numOmitted))
 	}
-	return []displayLine{dimLine(fmt.Sprintf("The filter matches none of the %s searched, out of %s.",
-		phrase.Count(s.numSearched, s.noun), phrase.Number(s.numSearched+s.numOmitted)))}
+	lines := []displayLine{dimLine(verdict)}
+	if s.numPartial > 0 {
+		lines = append(lines, dimLine("In "+phrase.Count(s.numPartial, s.noun)+", what … leaves out was not searched."))
+	}
+	return lines
 }
 
 // searchEvents filters the latest events of the trace.
 func searchEvents(events []scene.Event, filter string) ([]scene.Event, searchResult) {
-	matches := Matching(events, filter)
-	found := searchResult{filter: filter, noun: "event", numMatches: len(matches), numSearched: len(events)}
+	found := searchResult{filter: filter, noun: "event"}
+	matches := keepMatching(&found, events, eventTexts)
 	if len(events) > 0 {
 		// Events are numbered from 1.
 		found.numOmitted = max(int(events[len(events)-1].Seq)-len(events), 0)
@@ -142,19 +165,17 @@ func searchEvents(events []scene.Event, filter string) ([]scene.Event, searchRes
 
 // filteredLines returns the lines of an overlay that pass its filter, for a width of w.
 func (p *painter) filteredLines(o *Overlay, w int) ([]displayLine, searchResult) {
-	shown, q := *o, parseQuery(o.filter.Text)
+	shown := *o
 	found := searchResult{filter: o.filter.Text, numOmitted: o.numOmitted}
 	switch o.Kind {
 	case AllResults:
 		return o.results.layOut(o.filter.Text)
 	case NodeLog:
-		shown.Records = keepMatching(o.Records, q, recordTexts)
+		shown.Records = keepMatching(&found, o.Records, recordTexts)
 		found.noun = "record"
-		found.numMatches, found.numSearched = len(shown.Records), len(o.Records)
 	case KeyHistory:
-		shown.Keys = keepMatching(o.Keys, q, keyTexts)
+		shown.Keys = keepMatching(&found, o.Keys, keyTexts)
 		found.noun = "key"
-		found.numMatches, found.numSearched = len(shown.Keys), len(o.Keys)
 	case AllEvents:
 		// overlayLines filters the events itself.
 		events := o.Events
@@ -163,8 +184,14 @@ func (p *painter) filteredLines(o *Overlay, w int) ([]displayLine, searchResult)
 		}
 		_, found = searchEvents(events, p.ui.Filter.Text)
 	}
-	if found.isInVain() {
-		return found.noMatchLines(), found
+	var lines []displayLine
+	if note := o.nodeNote(); note != "" {
+		for _, text := range phrase.Wrap(note, w) {
+			lines = append(lines, dimLine(text))
+		}
 	}
-	return p.overlayLines(&shown, w), found
+	if found.isInVain() {
+		return append(lines, found.noMatchLines()...), found
+	}
+	return append(lines, p.overlayLines(&shown, w)...), found
 }

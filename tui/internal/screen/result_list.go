@@ -28,8 +28,9 @@ type resultList struct {
 	numDropped int
 
 	// matches has the index in rows of each row that passes filter. It is nil until the first search.
-	matches []int
-	filter  string
+	matches    []int
+	filter     string
+	numPartial int // as in searchResult
 }
 
 // ResultsOverlay returns the list of the rows of log, and of the sessions that wait in s. Its last
@@ -94,7 +95,7 @@ func (l *resultList) layOut(filter string) ([]displayLine, searchResult) {
 	l.search(filter)
 	found := searchResult{
 		filter: filter, noun: "result", numMatches: len(l.matches), numSearched: len(l.rows),
-		numOmitted: l.numDropped,
+		numOmitted: l.numDropped, numPartial: l.numPartial,
 	}
 	switch {
 	case len(l.rows) == 0:
@@ -113,10 +114,14 @@ func (l *resultList) search(filter string) {
 	q := parseQuery(filter)
 	l.filter = filter
 	l.matches = []int{}
+	l.numPartial = 0
 	for i := range l.rows {
 		r := &l.rows[i]
-		if len(q) == 0 || q.matches(r.Session, r.Txn, r.Statement, r.Answer, r.Detail) {
+		texts := []string{r.Session, r.Txn, r.Statement, r.Answer, r.Detail}
+		if len(q) == 0 || q.matches(texts...) {
 			l.matches = append(l.matches, i)
+		} else if slices.ContainsFunc(texts, isCut) {
+			l.numPartial++
 		}
 	}
 }
