@@ -53,6 +53,8 @@ func (l *resultList) open() {
 	log := l.log
 	if l.served != nil {
 		log = l.served.log
+		// The list takes the waiting statements from the scene, which must be as new as the log.
+		l.m.server.refreshScene()
 		l.served.listedSessions = l.served.sessions
 	}
 	l.m.overlays.push(screen.ResultsOverlay(log, l.m.scene))
@@ -118,7 +120,7 @@ func (l *resultList) mode() mode {
 	return mode{
 		name: "all results", hidesLowerHints: true,
 		otherKey: func(tea.KeyMsg) (tea.Cmd, bool) { return nil, true },
-		paste:    func(string) tea.Cmd { return nil },
+		paste:    l.refusePaste,
 		bindings: []binding{
 			{keys: "esc ctrl+c", do: m.overlays.closeTop, hint: ifElse(isOnTop(), "close", "back"),
 				help: "back, or close"},
@@ -144,6 +146,11 @@ func (l *resultList) mode() mode {
 			{keys: "?", do: m.toggleHelp, hint: onlyIf(!m.overlays.isTop(screen.HelpKeys), "keys"), help: "help"},
 		},
 	}
+}
+
+func (l *resultList) refusePaste(string) tea.Cmd {
+	l.m.notice = "the paste was not run: close the list with esc, and paste it again"
+	return nil
 }
 
 func (l *resultList) selectFailure(direction int) {

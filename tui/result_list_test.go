@@ -12,6 +12,7 @@ import (
 	"conclave/internal/course/webpage"
 	"conclave/internal/sessionapi/live"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/screen"
 )
@@ -198,4 +199,78 @@ func TestResultListTellsLongKeysApart(t *testing.T) {
 			t.Errorf("a row has %d bytes: %s", len(text), text)
 		}
 	}
+}
+
+func TestResultListMarksTheExpectationThatStoppedAScript(t *testing.T) {
+	s := newHarness(t, "PUT a 1\nGET a => 1\nGET a => 2\nGET a\n", 80, 24).press("g", "@")
+	s.shows("4 statements, 1 failed", "▸✗ 4", "EXPECT 2").press("enter").shows("expected 2, but GET a returned 1")
+	checkRule(t, "after B", strings.Contains(s.press("esc", "esc", "B").listed(), "EXPECT"), false)
+
+	s = newHarness(t, "# steps: paragraphs\nSAY One.\nGET b\nGET a => 7 # hidden\n", 80, 24).press("g")
+	checkRule(t, "with a hidden line", s.listed(), "GET b → NIL")
+}
+
+func TestPasteDoesNotCountTheErrorsThatItExpects(t *testing.T) {
+	s := newHarness(t, "", 80, 24).paste("PUT a x\nINCR a 1 => ERROR NOT_INTEGER\nGET a => x\n").hides("of the paste failed")
+	s.paste("INCR a 1\nGET a => x\nann: INCR a 1\nGET a\nann: EXPECT ERROR\n").shows("1 statement of the paste failed")
+}
+
+func TestResultListKeepsLongValues(t *testing.T) {
+	value := strings.Repeat("v", 250) + "tail"
+	s := newHarness(t, "", 80, 24).paste("PUT a " + value + "\nGET a\nSCAN\n")
+	checkRule(t, "the whole values", strings.Count(s.listed(), value), 3)
+	s.press("@", "/tail", "enter").shows("3 of 3 results").press("up", "e").shows("tail")
+	s.press("esc", "esc").paste("PUT b "+value+value+"end\n").press("@", "/end").shows("0 of 4 results, 1 searched only in part")
+}
+
+func TestResultListRefusesAPaste(t *testing.T) {
+	s := newHarness(t, "", 80, 24).press("@").paste("PUT a 1\n").shows("the paste was not run")
+	checkRule(t, "the rows", s.listed(), "")
+}
+
+func TestResultListHasTheTextOfASyntaxErrorAtThePlainPrompt(t *testing.T) {
+	for _, line := range []string{"PTU a 1", `PUT a "x`, "SELECT FROM WHERE"} {
+		world := newHarness(t, "", 80, 24).m.world
+		_, errs := lang.ParseLine(line, 1)
+		results := world.Sessions.Execute(lang.Statement{Node: lang.Invalid{Err: errs[0]}}, session.Place{File: "-"})
+		sessionhook.Sessions.SetPromptResults(world.Sessions, results)
+		s := &harness{t: t, m: newModel(world)}
+		s.send(tea.WindowSizeMsg{Width: 80, Height: 24})
+		s.press("@").shows("main       " + line)
+	}
+}
+
+func TestResultListOfAServerHasNoStaleWait(t *testing.T) {
+	o := &observedServer{fakeServer: newFakeServer(t)}
+	o.m.world.served.Cluster = o
+	o.m, o.outer = newProgramModel(o.m.world)
+	o.m.w, o.m.h = 80, 24
+	o.serve("ann: BEGIN; ann: GET a FOR UPDATE; bob: BEGIN; bob: GET a FOR UPDATE").shows("@ results")
+	o.press("@").shows("waits for a").press("esc")
+	// No refresh follows this statement.
+	o.sess.Execute(parseScript(t, "ann: COMMIT\n").Statements()[0], session.Place{File: "-"})
+	o.press("@").hides("waits for a")
+}
+
+func TestFiltersCountWhatIsCut(t *testing.T) {
+	line := "MSET"
+	for i := range 100 {
+		line += fmt.Sprintf(" a%03d 1", i)
+	}
+	s := newHarness(t, "", 80, 24).paste(line + "\nPUT b " + strings.Repeat("v", 4000) + "tail\n")
+	s.press("esc", "1", "enter", "/a099", "enter").shows("0 of 2 records, 2 searched only in part", "was not searched")
+	s.press("enter").shows("1 of 101 keys, 1 searched only in part")
+
+	s = newHarness(t, "PUT a first\n"+strings.Repeat("PUT a later\n", 500), 80, 24)
+	s.press("g", "1", "enter", "enter", "/first").shows("0 of 1 key, 1 searched only in part")
+
+	s = newHarness(t, "PUT a "+strings.Repeat("v", 100)+"tail\n", 80, 24)
+	s.press("g", "E", "/tail").shows("events, 1 searched only in part")
+}
+
+func TestViewsOfANodeSayWhyTheyAreEmpty(t *testing.T) {
+	s := newHarness(t, "", 80, 24).paste("PUT zoe 1\nCHECKPOINT n3\nKILL n3\n")
+	s.press("esc", "3", "enter").shows("A checkpoint has replaced the records up to LSN")
+	s.press("enter").shows("The node is down")
+	s.press("esc", "2", "enter").hides("checkpoint").press("enter").shows("The node has no keys.")
 }

@@ -70,12 +70,7 @@ func (s *servedModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 	case resetDone:
 		s.dash.notice = msg.notice()
 	case refreshTick:
-		// Show what the clients have changed, unless a job is about to bring the next scene.
-		if !s.dash.isDriverAhead() {
-			s.dash.driver.Refresh()
-			s.dash.refreshScene()
-			s.dash.keepLayout()
-		}
+		s.refreshScene()
 		s.traffic.report = s.server.Traffic()
 		cmd = after(refreshInterval, refreshTick{})
 	default:
@@ -87,6 +82,15 @@ func (s *servedModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 	s.hasBegun = s.hasBegun || hasRunTxn(sess) || len(sess.Keys("", 1)) > 0
 	s.isPaused = isClusterPaused(sess)
 	return s, cmd
+}
+
+// refreshScene shows what the clients have changed, unless a job is about to bring the next scene.
+func (s *servedModel) refreshScene() {
+	if !s.dash.isDriverAhead() {
+		s.dash.driver.Refresh()
+		s.dash.refreshScene()
+		s.dash.keepLayout()
+	}
 }
 
 func txnEndsOf(sess *session.Sessions) map[string]string {

@@ -1,8 +1,10 @@
 package drive
 
 import (
+	"slices"
 	"strings"
 
+	"conclave/internal/text/kvtext"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/focus"
@@ -24,7 +26,7 @@ func (linePlayer) FormatResult(r *session.Result) resultlog.Row {
 	row.Session = sanitize(r.Session)
 	// A client's SQL may have several lines, and be indented.
 	words := strings.Fields(firstRunes(r.Statement, 2*maxRowBytes))
-	row.Statement = sanitizeSentence(strings.Join(words, " "), maxDetailLen)
+	row.Statement = sanitizeSentence(strings.Join(words, " "), maxRowBytes)
 	row.Answer, row.status = answerOf(r)
 	row.Detail = answerDetail(r)
 	row.IsTrivial = r.Begun != nil || isPlainSuccess(r)
@@ -38,15 +40,45 @@ func logRowOf(row resultRow, r *session.Result) resultlog.Row {
 	logged := resultlog.Row{Result: row.Result, Status: row.status, IsFailure: r.Error != nil}
 	logged.Tone = row.status.Tone()
 	logged.Advice = ""
-	// The statement and the detail share what the answer leaves. Either gets at least half of that.
-	logged.Answer = cutToBytes(row.Answer, maxRowBytes/4)
-	room := maxRowBytes - len(logged.Answer)
-	logged.Statement = cutToBytes(row.Statement, max(room-len(row.Detail), room/2))
-	logged.Detail = cutToBytes(row.Detail, room-len(logged.Statement))
+	if data := dataOf(r); data != "" {
+		// The row may add words to the answer, such as ", after waiting".
+		short, _ := answerOf(r)
+		logged.Answer = strings.Replace(row.Answer, short, data, 1)
+	}
+	shareBytes(maxRowBytes, &logged.Statement, &logged.Answer, &logged.Detail)
 	if focus.IsPartOfTxn(r.Stmt) {
 		logged.TxnID = focus.ParseTxn(r.Txn)
 	}
 	return logged
+}
+
+// dataOf returns the values that r has read, as far as a row can hold them, or "" if its answer is
+// no data. answerOf cuts them to the width of the main screen.
+func dataOf(r *session.Result) string {
+	switch {
+	case r.Error != nil, isPlayResult(r), isScheduleAnalysis(r), isSQL(r) && r.HasValue:
+		return ""
+	case isSQL(r) && r.Rows != nil && len(r.Rows.Rows) == 1:
+		return sanitizeTo(kvtext.Requote(r.Selected(1)), maxRowBytes)
+	case r.HasValue && !r.Value.Null:
+		return formatDataTo(r.Value.S, maxRowBytes)
+	}
+	var pairs []string
+	for i, size := 0, 0; i < len(r.Pairs) && size <= maxRowBytes; i++ {
+		pairs = append(pairs, formatData(r.Pairs[i].Key)+"="+formatDataTo(r.Pairs[i].Value, maxRowBytes))
+		size += len(pairs[i])
+	}
+	return strings.Join(pairs, " ")
+}
+
+// shareBytes cuts texts to n bytes in all. Each gets an equal share, and the longer ones share what
+// the shorter ones leave.
+func shareBytes(n int, texts ...*string) {
+	slices.SortStableFunc(texts, func(a, b *string) int { return len(*a) - len(*b) })
+	for i, text := range texts {
+		*text = cutToBytes(*text, n/(len(texts)-i))
+		n -= len(*text)
+	}
 }
 
 // cutToBytes returns at most n bytes of text, including an ellipsis if it is cut.
@@ -70,7 +102,17 @@ func (d *Driver) trackClusterInLog(r *session.Result, journalLen int) {
 	}
 }
 
-// logResult adds a row for r, which is the last of the transcript.
+// isFailedExpectation reports whether r is an EXPECT that has failed, and that the list may show.
+// After the user has intervened, the expectations of the script need not hold.
+func (d *Driver) isFailedExpectation(r *session.Result) bool {
+	if !isA[lang.Expect](r.Stmt) || r.Error == nil {
+		return false
+	}
+	isOfScript := r.File == d.script.Name && r.File != ""
+	return !isOfScript || (!d.intervened && !d.script.isLineHidden(r.Line))
+}
+
+// logResult adds a row for r. If r has resumed, it is the last of the transcript.
 func (d *Driver) logResult(r *session.Result, journalLen int) {
 	if r.Status == session.Waiting || d.isRunningHidden {
 		return
@@ -83,7 +125,12 @@ func (d *Driver) logResult(r *session.Result, journalLen int) {
 	// The list has no divider or picture that would explain a result.
 	b.subject = &subject{txnModel: b.model(0)}
 	const isNew = false
-	row := logRowOf(b.resultRow(r, isNew), r)
+	shown := b.resultRow(r, isNew)
+	if !isPlayResult(r) && !isScheduleAnalysis(r) && !isScheduleStep(r) {
+		// The main screen keeps less of a statement. Those of a schedule have a short form.
+		shown.Statement = sanitizeSentence(strings.ReplaceAll(r.Statement, "\n", " "), maxRowBytes)
+	}
+	row := logRowOf(shown, r)
 	if row.IsTrivial && r.Text != "" {
 		// The text is not kept, and so not "shown above".
 		row.Answer, _ = answerOf(r)

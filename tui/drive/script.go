@@ -283,6 +283,10 @@ const hiddenDirective = "# hidden"
 
 // isHidden reports whether a statement of the script is on a line with the hiddenDirective.
 func (s *Script) isHidden(st lang.Statement) bool {
-	return s.byParagraph && !isNarration(st.Node) &&
-		strings.HasSuffix(strings.TrimSpace(s.lines[st.Pos.Line-1]), hiddenDirective)
+	return !isNarration(st.Node) && s.isLineHidden(st.Pos.Line)
+}
+
+// isLineHidden reports whether a line, counted from 1, has the hiddenDirective.
+func (s *Script) isLineHidden(line int) bool {
+	return s.byParagraph && strings.HasSuffix(strings.TrimSpace(s.lines[line-1]), hiddenDirective)
 }

@@ -87,7 +87,10 @@ func (d *Driver) transcribe(r *session.Result, journalLen int) {
 	isTypedError := isTyped && r.Error != nil
 	switch {
 	case isNarration(r.Stmt) && !isTypedError:
-		// SAY, PAUSE, ASK and EXPECT have no result to show.
+		// SAY, PAUSE, ASK and EXPECT have no result to show. An alarm reports an EXPECT that has failed.
+		if d.isFailedExpectation(r) {
+			d.logResult(r, journalLen)
+		}
 		return
 	case switchesSession && !isTyped:
 		// Every row names its session anyway.
@@ -107,8 +110,8 @@ func (d *Driver) transcribe(r *session.Result, journalLen int) {
 	}
 	kept := *r
 	// A syntax error may have no statement to show, only the typed line.
-	if isA[lang.Invalid](r.Stmt) {
-		kept.Statement = cmp.Or(r.Statement, d.typedText)
+	if bad, isInvalid := r.Stmt.(lang.Invalid); isInvalid {
+		kept.Statement = cmp.Or(r.Statement, d.typedText, bad.Err.Text)
 	}
 	d.rewordBusy(&kept)
 	d.inheritWarnings(&kept)

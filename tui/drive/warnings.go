@@ -21,8 +21,7 @@ type warningLog struct {
 	latest     []shownWarning // oldest first
 	numEarlier int            // the warnings before those
 	pasteStop  string         // why the paste has stopped, or ""
-	// numFailures counts the statements of the paste that have failed.
-	numFailures int
+	failures   pasteFailures
 }
 
 type shownWarning struct{ statement, message string }
@@ -44,8 +43,8 @@ func (d *Driver) trackWarnings(r *session.Result) {
 	if !isScheduleAnalysis(r) && !detail.HasWarningsInReport(r) {
 		d.warnings.add(r)
 	}
-	if d.isPasting && r.Error != nil {
-		d.warnings.numFailures++
+	if d.isPasting {
+		d.warnings.failures.track(r)
 	}
 	d.fix = prompt.FixAfter(d.fix, r)
 }
@@ -113,7 +112,7 @@ func (b *sceneBuilder) addWarnings(s *scene.Scene) {
 			list = append(list, sanitize(w.statement)+": "+w.message)
 		}
 	}
-	if n := d.warnings.numFailures; n > 0 {
+	if n := d.warnings.failures.count; n > 0 {
 		list = append(list, phrase.Count(n, "statement")+" of the paste failed: @ lists all results")
 	}
 	if report := d.differenceReport(); report != "" {
