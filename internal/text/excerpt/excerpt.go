@@ -20,11 +20,30 @@ type Set struct {
 	measure func(string) int
 	// holders has the texts that have each word. It is nil until a text has to be cut.
 	holders map[string][]string
+	// analyses caches analyze, because a screen tries each key at several widths.
+	analyses map[string]analysis
+}
+
+// analysis is what Fit knows of a text at any width.
+type analysis struct {
+	label  *label
+	anchor int      // the index of its rarest word
+	rivals []string // the texts that have that word
+}
+
+func (s *Set) analyze(text string) analysis {
+	a, isKnown := s.analyses[text]
+	if !isKnown {
+		a.label = newLabel(text, s.measure)
+		a.anchor, a.rivals = s.rarestWord(a.label)
+		s.analyses[text] = a
+	}
+	return a
 }
 
 // NewSet returns a set of distinct texts. measure returns the width of a text, and 1 for an ellipsis.
 func NewSet(texts []string, measure func(string) int) *Set {
-	return &Set{texts: texts, measure: measure}
+	return &Set{texts: texts, measure: measure, analyses: map[string]analysis{}}
 }
 
 // maxLen is the length in bytes of the longest text that is divided into words.
@@ -39,11 +58,11 @@ func (s *Set) Fit(text string, w int) (fitted string, isDistinct bool) {
 	if s.measure(text) <= w {
 		return text, true
 	}
-	l := newLabel(text, s.measure)
-	anchor, rivals := s.rarestWord(l)
-	required := []int{anchor}
+	a := s.analyze(text)
+	l, rivals := a.label, a.rivals
+	required := []int{a.anchor}
 	if !l.fill(required, w) {
-		return s.cutToken(l, anchor, w), false
+		return s.cutToken(l, a.anchor, w), false
 	}
 	// Each further word moves the run, which may then match an earlier rival.
 	for i := 0; i < len(rivals); i++ {
