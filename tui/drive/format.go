@@ -3,6 +3,7 @@ package drive
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -351,4 +352,17 @@ func formatValue(value string, n int) string {
 		return formatDataTo(value, n)
 	}
 	return sanitizeTo(kvtext.Requote(detail.FirstColumns(value, n)), n)
+}
+
+// shortStatement formats a statement that a message names, in maxTextLen runes. Its long keys are
+// told from those of the latest results.
+func (d *Driver) shortStatement(statement string) string {
+	keys := keyfit.Lazy(func() []string {
+		words := slices.Collect(keyfit.LongWords(statement))
+		for _, r := range d.recentResults {
+			words = slices.AppendSeq(words, keyfit.LongWords(r.Statement))
+		}
+		return words
+	})
+	return sanitize(kvtext.Requote(keys.FitText(statement, maxTextLen)))
 }

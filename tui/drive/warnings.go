@@ -109,7 +109,7 @@ func (b *sceneBuilder) addWarnings(s *scene.Scene) {
 		case len(last) == 1 && last[0].Statement == w.statement:
 			list = append(list, w.message)
 		default:
-			list = append(list, sanitize(w.statement)+": "+w.message)
+			list = append(list, d.shortStatement(w.statement)+": "+w.message)
 		}
 	}
 	if n := d.warnings.failures.count; n > 0 {

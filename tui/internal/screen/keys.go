@@ -179,8 +179,8 @@ func (c *card) cutKey(key string, w int) (cut string, isReadable bool) {
 
 // readableLines is ResultLines without the backslashes before double quotes. HELP keeps them,
 // because it explains them. A table with long keys or values is wrapped to w cells.
-func readableLines(r *result.Result, w int) []string {
-	lines := ResultLines(r, w)
+func readableLines(r *result.Result, proseWidth, w int) []string {
+	lines := ResultLines(r, proseWidth)
 	// The lines of a table come first.
 	isTable := r.Rows != nil && r.Text == "" && r.Outcome == "" && len(lines) > len(r.Rows.Rows)
 	isTooWide := func(line string) bool { return phrase.Width(line) > w }

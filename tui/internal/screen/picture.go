@@ -169,7 +169,7 @@ func (p *painter) tables() picture {
 func (p *painter) tableLines(r *result.Result, w int) []displayLine {
 	// Longer lines are hard to read.
 	const maxTextWidth = 100
-	lines := textLines(readableLines(r, min(w, maxTextWidth)), w)
+	lines := textLines(readableLines(r, min(w, maxTextWidth), w), w)
 	isOnlyTable := r.Rows != nil && r.Text == "" && r.Outcome == ""
 	// If no row is wrapped, the first line names the columns.
 	if isOnlyTable && len(lines) == 1+len(r.Rows.Rows) {
