@@ -181,7 +181,7 @@ func TestErrorsOfWaitsAndConditions(t *testing.T) {
 		{expecting("Nil"), "n3", `not "Nil".`},
 		{expecting("a\tb"), "n3", "not \"a\tb\"."},
 		{expecting(long), "n3", "not " + long + "."},
-		{expecting(long + "x"), "n3", "not " + long + "…."},
+		{expecting(long + "x"), "n3", "not " + strings.Repeat("é", 29) + "…" + strings.Repeat("é", 27) + "x."},
 	} {
 		e := test.err.(*view.Error)
 		if e.Node != test.node || !strings.Contains(namedMessage(e), test.text) {
