@@ -33,9 +33,11 @@ type resultList struct {
 // once there are results.
 func (l *resultList) openBinding(isOffered bool) binding {
 	hasResults := l.served != nil || l.log.NumRows() > 0
+	// The footer of a server has less room.
+	hint := ifElse(l.served != nil, "list", "results")
 	return binding{
 		keys: "@", when: func() bool { return !l.m.isWelcomePage }, do: l.open,
-		hint: onlyIf(isOffered && hasResults, "results"), help: "list all results",
+		hint: onlyIf(isOffered && hasResults, hint), help: "list all results",
 	}
 }
 

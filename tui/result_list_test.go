@@ -245,7 +245,7 @@ func TestResultListOfAServerHasNoStaleWait(t *testing.T) {
 	o.m.world.served.Cluster = o
 	o.m, o.outer = newProgramModel(o.m.world)
 	o.m.w, o.m.h = 80, 24
-	o.serve("ann: BEGIN; ann: GET a FOR UPDATE; bob: BEGIN; bob: GET a FOR UPDATE").shows("@ results")
+	o.serve("ann: BEGIN; ann: GET a FOR UPDATE; bob: BEGIN; bob: GET a FOR UPDATE").shows("@ list", "q stop the server")
 	o.press("@").shows("waits for a").press("esc")
 	// No refresh follows this statement.
 	o.sess.Execute(parseScript(t, "ann: COMMIT\n").Statements()[0], session.Place{File: "-"})

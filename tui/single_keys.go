@@ -346,6 +346,6 @@ func (k *singleKeys) screenMode() mode {
 		{keys: "t", do: m.nextTheme, help: "next theme"},
 		{keys: "s", do: m.saveScreenshot, help: "save as text and SVG"},
 		{keys: "q", cmd: m.quitDialog.open,
-			hint: ifElse(m.server != nil, "stop server", "quit"), help: "quit"},
+			hint: ifElse(m.server != nil, "stop the server", "quit"), help: "quit"},
 	}}
 }
