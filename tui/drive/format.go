@@ -73,7 +73,8 @@ func sanitizeSentence(s string, n int) string {
 		return sanitizeTo(kvtext.Requote(s), n)
 	}
 	s = kvtext.Requote(firstRunes(s, n+1+maxLongWords*maxLongWordLen))
-	limit, length, numLongWords := n, 0, 0
+	limit := n
+	var length, numLongWords int
 	for word := range kvtext.Words(s) {
 		if length >= limit || numLongWords == maxLongWords {
 			break

@@ -42,7 +42,8 @@ func (db *DB) KillTerminal(name string) (told string, _ *sqlerr.Error) {
 	victim.host.isKilled = true
 	victim.client.Terminate(victim.ID)
 	told = "the terminal " + name + " is disconnected"
-	switch log := victim.host.txns.log; {
+	log := victim.host.txns.log
+	switch {
 	case log == nil:
 		return told, nil
 	case victim.host.terminal.IsCommitting():

@@ -24,7 +24,7 @@ const (
 	// Parameter has Version as its value. Its name has no dot, because PostgreSQL and older versions of
 	// conclave accept any dotted setting.
 	Parameter = "conclave_terminal"
-	// Version changes only if another release could no longer take part. An optional field or a dotted
+	// Version changes only if an earlier release would misunderstand a message. An optional field or a dotted
 	// parameter does not change it.
 	Version = "1"
 
