@@ -141,10 +141,15 @@ const minBoxAndGap = 8
 // fitGraph returns the layout of as many transactions as fit in w columns and h rows. It returns
 // nil if the cycle does not fit, or not even one wait.
 func fitGraph(g *detail.WaitGraph, keys *keyfit.Set, w, h int) *graphLayout {
+	formats := graphFormats
+	if !slices.ContainsFunc(g.Waits, func(w detail.WaitEdge) bool { return keyfit.IsLong(w.Key) }) {
+		// The first format differs from the second only in the width of long keys.
+		formats = formats[1:]
+	}
 	// A wait needs two transactions.
 	for n := min(len(g.Txns), w/minBoxAndGap); n >= max(g.CycleLen, 2); n-- {
 		order := orderTxns(g, n)
-		for _, format := range graphFormats {
+		for _, format := range formats {
 			format.keys = keys
 			l := &graphLayout{graph: g, format: format}
 			l.connect(order)
