@@ -164,7 +164,8 @@ func (d *cardDiff) hasKeyChanged(i int) bool {
 	case isInSummary && wasInSummary, at >= 0 && key.Intent != nil && d.old.Keys[at].Intent != nil:
 		return !isSameIntent(key.Intent, d.old.Keys[at].Intent)
 	case !hasData:
-		return false
+		// The key has lost its intent, unless the summary omits some keys that have one.
+		return at >= 0 && d.old.Keys[at].Intent != nil && d.now.summary.MoreBusy == 0
 	case at < 0 && hadAllKeys:
 		return true
 	}
