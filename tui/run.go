@@ -101,6 +101,9 @@ func Run(w *World) (*session.Failure, error) {
 	}
 	w.output = &sharedOutput{File: w.Out}
 	m, root := newProgramModel(w)
+	if w.Terminal != nil && webpage.Current == nil {
+		root = &terminalModel{inner: root}
+	}
 	options := []tea.ProgramOption{
 		tea.WithInput(w.In), tea.WithOutput(w.output), tea.WithAltScreen(), tea.WithFPS(30),
 		tea.WithFilter(filterSize),

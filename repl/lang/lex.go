@@ -437,12 +437,13 @@ func isHex(c byte) bool {
 }
 
 // isNameRune reports whether r is allowed in a session name: a letter first, then letters, digits,
-// _ and -.
+// _ and -. A letter includes its combining marks, and the joiners of Persian and Sinhala spelling.
 func isNameRune(r rune, first bool) bool {
 	if first {
 		return unicode.IsLetter(r)
 	}
-	return unicode.IsLetter(r) || unicode.IsDigit(r) || r == '_' || r == '-'
+	isPartOfLetter := r >= utf8.RuneSelf && unicode.In(r, unicode.Mark, unicode.Join_Control)
+	return unicode.IsLetter(r) || isPartOfLetter || unicode.IsDigit(r) || r == '_' || r == '-'
 }
 
 // ValidName reports whether s is a valid session name.

@@ -55,7 +55,7 @@ func (a Area) PutCentre(y int, text string, ink style.Ink) {
 }
 
 // write writes text glyph by glyph, and skips glyphs outside the area's columns. A glyph is a
-// character with its combining marks, and is one or two cells wide. It returns the column after the
+// character with its combining marks, and is one or more cells wide. It returns the column after the
 // text. Row y must be inside the area.
 func (a Area) write(x, y int, text string, ink style.Ink) int {
 	for text != "" {
@@ -69,17 +69,17 @@ func (a Area) write(x, y int, text string, ink style.Ink) int {
 	return x
 }
 
-// set writes one glyph, which must fit in the area. If that overwrites half of a wide glyph, it
-// blanks the other half. The second cell of a wide glyph has tail set.
+// set writes one glyph, which must fit in the area. If that overwrites a part of a wide glyph, it
+// blanks the rest.
 func (a Area) set(x, y int, g phrase.Glyph, ink style.Ink) {
 	row := (a.Y + y) * a.c.W
 	line := a.c.cells[row : row+a.c.W]
 	x += a.X
-	if line[x].tail {
-		line[x-1].text = " "
-		line[x].tail = false
+	for i := x; line[i].tail; i-- {
+		line[i-1].text = " "
+		line[i].tail = false
 	}
-	if end := x + g.Width; end < len(line) && line[end].tail {
+	for end := x + g.Width; end < len(line) && line[end].tail; end++ {
 		line[end] = cell{text: " ", ink: line[end].ink}
 	}
 	line[x] = cell{text: g.Text, ink: ink}
@@ -110,7 +110,7 @@ func (a Area) Column(x, from, to int, symbol string, ink style.Ink) {
 	}
 }
 
-// Sign returns the text of a cell. It returns "" outside the area and for the second cell of a wide
+// Sign returns the text of a cell. It returns "" outside the area and for the later cells of a wide
 // glyph.
 func (a Area) Sign(x, y int) string {
 	if x < 0 || y < 0 || x >= a.W || y >= a.H {

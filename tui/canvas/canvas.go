@@ -13,7 +13,7 @@ type Canvas struct {
 	cells []cell // row by row
 }
 
-// cell is one screen position. tail marks the second cell of a wide glyph, such as a Chinese
+// cell is one screen position. tail marks each later cell of a wide glyph, such as a Chinese
 // character.
 type cell struct {
 	text string

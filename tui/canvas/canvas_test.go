@@ -8,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	_ "conclave/engine/enginetest/steady"
+	"conclave/internal/text/phrase"
 	"conclave/tui/style"
 )
 
@@ -47,7 +48,7 @@ func TestRenderedWidthMatchesCanvas(t *testing.T) {
 			t.Fatalf("%d lines", len(lines))
 		}
 		for _, l := range lines {
-			if got := ansi.StringWidth(l); got != w {
+			if got := phrase.Width(ansi.Strip(l)); got != w {
 				t.Fatalf("got %d cells, want %d: %q", got, w, l)
 			}
 			if plain := ansi.Strip(l); strings.ContainsFunc(plain, isControl) {

@@ -56,10 +56,10 @@ func Printable(text string) string {
 }
 
 // Buffer is one line of terminal cells. Later drawing overwrites earlier drawing. A wide character
-// takes two cells, and is erased as a whole when either is overwritten.
+// takes several cells, and is erased as a whole when any of them is overwritten.
 type Buffer []cell
 
-// cell holds one character. The second cell of a wide character has no text.
+// cell holds one character. The later cells of a wide character have no text.
 type cell struct {
 	Span
 	isForeground bool
@@ -93,8 +93,10 @@ func (b Buffer) PutBackground(x int, text string, tone Tone) int {
 		}
 		b.erase(x)
 		b.erase(x + g.Width - 1)
-		b[x+g.Width-1].Span = Span{"", tone}
 		b[x].Span = Span{g.Text, tone}
+		for i := 1; i < g.Width; i++ {
+			b[x+i].Span = Span{"", tone}
+		}
 		x += g.Width
 	}
 	return x
@@ -102,12 +104,13 @@ func (b Buffer) PutBackground(x int, text string, tone Tone) int {
 
 // erase replaces the character that covers cell x with spaces.
 func (b Buffer) erase(x int) {
-	if b[x].Text == "" {
-		b[x-1].Span = Span{Text: " "}
-	} else if x+1 < len(b) && b[x+1].Text == "" {
-		b[x+1].Span = Span{Text: " "}
+	for b[x].Text == "" {
+		x--
 	}
 	b[x].Span = Span{Text: " "}
+	for x++; x < len(b) && b[x].Text == ""; x++ {
+		b[x].Span = Span{Text: " "}
+	}
 }
 
 // IsFree reports whether the cells [from, to) exist and hold only background.
@@ -129,7 +132,7 @@ func (b Buffer) IsBlank(x int) bool { return x >= 0 && x < len(b) && b[x].Text =
 // Line returns the first width cells, without trailing spaces. A space joins the span before it.
 func (b Buffer) Line(width int) (line Line) {
 	end := min(len(b), width)
-	if end < len(b) && b[end].Text == "" {
+	for end < len(b) && b[end].Text == "" {
 		end--
 	}
 	for end > 0 && b[end-1].Text == " " {

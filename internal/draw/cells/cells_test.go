@@ -35,3 +35,14 @@ func TestSpansAndBackground(t *testing.T) {
 		t.Error("IsFree or IsBlank is wrong")
 	}
 }
+
+func TestGlyphOfSeveralCellsIsErasedAsAWhole(t *testing.T) {
+	for x, want := range []string{"x   b", " x  b", "  x b", "   xb", "स्त्रीx"} {
+		b := NewBuffer(5)
+		b.Put(0, "स्त्रीb", Plain)
+		b.Put(x, "x", Plain)
+		if got := b.Line(5).String(); got != want {
+			t.Errorf("x in cell %d gives %q, want %q", x, got, want)
+		}
+	}
+}

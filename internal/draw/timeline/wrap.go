@@ -120,7 +120,7 @@ func fill(parts []string, width int) (lines []string) {
 				lines, word = append(lines, head), word[len(head):]
 			}
 			for word != "" {
-				head := phrase.Head(word, rest)
+				head := phrase.NonEmptyHead(word, rest)
 				lines, word = append(lines, hangingIndent+head), word[len(head):]
 			}
 		}

@@ -53,7 +53,7 @@ func (t *text) paragraph(format string, args ...any) {
 // others with indent.
 func split(head, indent, text string) (lines []string) {
 	for text = clean(text); ; head = indent {
-		part := phrase.Head(text, width-phrase.Width(head))
+		part := phrase.NonEmptyHead(text, width-phrase.Width(head))
 		if space := strings.LastIndex(part, " "); len(part) < len(text) && space > len(part)/3 {
 			part = part[:space+1]
 		}

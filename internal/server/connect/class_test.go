@@ -80,6 +80,17 @@ func TestNamesOfTerminals(t *testing.T) {
 	checkMatch(t, query, fmt.Sprintf("%s %v", result.Rows, result.Err), "^..app José .*a-b é{24} all n2 José_2 all_2 n2_2 app_2 ü{24} term")
 }
 
+func TestNamesWithCombiningMarks(t *testing.T) {
+	s := startServer(t, serverOptions{})
+	for _, name := range []string{"दिल", "สมศักดิ์", "Jose\u0301", "علی\u200cرضا"} {
+		checkMatch(t, name, s.terminal(name).send(remote.Greet, "", nil), "^$")
+		checkMatch(t, name, s.terminal(name).send(remote.Greet, "", nil), "this terminal is "+name+"_2$")
+		s.terminal("").expect("KILL "+name, "disconnected$")
+	}
+	long := "a" + strings.Repeat("दि", 12)
+	checkMatch(t, long, s.terminal(long).send(remote.Greet, "", nil), "this terminal is a(दि){11}$")
+}
+
 func TestDashboardShowsLineThatHasFailed(t *testing.T) {
 	s := startServer(t, serverOptions{})
 	ann := s.terminal("ann")

@@ -81,13 +81,23 @@ func (c *console) AttachTerminal(attached database.Terminal) database.Session {
 		t.discardTxn()
 	} else if !lang.ValidName(name) {
 		name = sessionName(name)
-	} else if characters := []rune(name); len(characters) > maxNameLen {
-		name = string(characters[:maxNameLen])
+	} else {
+		name = cutName(name)
 	}
 	t.session = &connSession{console: c, terminal: t}
 	t.session.name = t.session.register(name)
 	sessionhook.Sessions.MarkTerminal(c.sessions, t.session.name)
 	return t.session
+}
+
+// cutName cuts name to at most maxNameLen runes, and if possible not between a letter and its marks.
+func cutName(name string) string {
+	runes := []rune(name)
+	if len(runes) <= maxNameLen {
+		return name
+	}
+	tooLong := string(runes[:maxNameLen+1])
+	return cmp.Or(tooLong[:len(tooLong)-phrase.LastLen(tooLong)], string(runes[:maxNameLen]))
 }
 
 // discardTxn fails the transaction and the waiting statement of a session whose cluster RESET has replaced.

@@ -71,30 +71,50 @@ func isSimple(r rune) bool {
 		return r >= ' '
 	}
 	switch r {
-	case '✗', '⋮', '…', '←', '·', '–':
+	case '✗', '✓', '⋮', '…', '←', '→', '↑', '↓', '·', '–':
 		return true
 	}
 	return r >= 0x2500 && r < 0x25fd // box drawing, blocks, and shapes such as ● and ○
 }
 
-// portableGlyph returns a form of cluster that has the same width on every terminal. If measuring
-// it as a whole (w) and rune by rune disagree, it keeps only the first rune; if that is ambiguous
-// too, it returns the replacement character.
+// portableGlyph returns cluster with a width in which every terminal can draw it. Some terminals
+// measure a cluster as a whole (w), and others rune by rune, so it takes the larger of the two: दि
+// gets two cells. What cannot be drawn by itself becomes the replacement character.
 func portableGlyph(cluster string, w int) Glyph {
-	first, size := utf8.DecodeRuneInString(cluster)
-	if !unicode.IsGraphic(first) || unicode.Is(unicode.M, first) || first == utf8.RuneError {
+	first, _ := utf8.DecodeRuneInString(cluster)
+	w = max(w, sumRuneWidths(cluster))
+	isVisible := unicode.IsGraphic(first) && w > 0
+	if !isVisible || !utf8.ValidString(cluster) || needsNeighbour(cluster) {
 		return Glyph{replacement, 1}
 	}
-	agreed := sumRuneWidths(cluster) == w && ansi.StringWidth(cluster) == w
-	if agreed && w > 0 && w <= 2 && !hasFormatRunes(cluster) && isSelfContained(cluster) {
-		return Glyph{cluster, w}
+	return Glyph{cluster, w}
+}
+
+// HasUncertainWidth reports whether terminals may disagree about the cells that g takes. A single
+// letter is certain, and a Hindi syllable or a joined emoji is not.
+func HasUncertainWidth(g Glyph) bool {
+	first, size := utf8.DecodeRuneInString(g.Text)
+	if size < len(g.Text) {
+		return true
 	}
-	head := cluster[:size]
-	if sum := sumRuneWidths(head); sum == ansi.StringWidth(head) && sum > 0 && sum <= 2 &&
-		isSelfContained(head) {
-		return Glyph{head, sum}
+	if isSimple(first) {
+		return false
 	}
-	return Glyph{replacement, 1}
+	// A mark or a Hangul jamo by itself takes no cell on some terminals.
+	const firstJamo, lastJamo = 0x1100, 0x11ff
+	isPart := unicode.IsMark(first) || (firstJamo <= first && first <= lastJamo)
+	return isPart || runeWidths.RuneWidth(first) != ansi.StringWidth(g.Text)
+}
+
+// IsSimple reports whether each rune of s is known to be a glyph of one cell, or is ASCII. It is a
+// quick test that spares most texts a pass of First.
+func IsSimple(s string) bool {
+	for _, r := range s {
+		if r >= utf8.RuneSelf && !isSimple(r) {
+			return false
+		}
+	}
+	return true
 }
 
 func sumRuneWidths(s string) (w int) {
@@ -104,20 +124,16 @@ func sumRuneWidths(s string) (w int) {
 	return w
 }
 
-// hasFormatRunes reports whether s contains format characters, control characters or variation
-// selectors, which terminals treat differently.
-func hasFormatRunes(s string) bool {
-	return strings.ContainsFunc(s, func(r rune) bool {
-		return unicode.Is(unicode.Cf, r) || unicode.Is(unicode.Cc, r) || r >= 0xfe00 && r <= 0xfe0f
-	})
-}
-
-// isSelfContained reports whether cluster never merges with its neighbours. Skin tone modifiers,
-// half of a flag and Hangul jamo do merge.
-func isSelfContained(cluster string) bool {
+// needsNeighbour reports whether cluster would merge with the text around it. A combining mark
+// without its letter does, and so do a skin tone modifier and half of a flag.
+func needsNeighbour(cluster string) bool {
+	first, size := utf8.DecodeRuneInString(cluster)
+	if size == len(cluster) && unicode.Is(unicode.Regional_Indicator, first) {
+		return true
+	}
 	firstClusterIs := func(s string, size int) bool {
 		first, _ := ansi.FirstGraphemeCluster(s, ansi.GraphemeWidth)
 		return len(first) == size
 	}
-	return firstClusterIs("a"+cluster, 1) && firstClusterIs(cluster+cluster, len(cluster))
+	return !firstClusterIs("a"+cluster, 1) || !firstClusterIs(cluster+"a", len(cluster))
 }

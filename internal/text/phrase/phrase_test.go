@@ -45,6 +45,26 @@ func TestWrapKeepsWordsWhole(t *testing.T) {
 	}
 }
 
+func TestNoLetterIsDropped(t *testing.T) {
+	for word, width := range map[string]int{
+		"दिन": 3, "दुम": 2, "स्त्री": 4, "जगत्": 3, "கொடி": 4, "কোন": 3, "น้ำ": 2, "สมศักดิ์": 5, "ကား": 3, "ｶﾞ": 2,
+		"\u1100\u1161\u11a8": 4, "Jose\u0301": 4, "👩‍👩‍👧": 6, "👍🏽": 4, "🇩🇪": 2, "1\ufe0f\u20e3": 2, "می\u200cرو": 4,
+	} {
+		drawn := ""
+		for rest := word; rest != ""; {
+			var g Glyph
+			g, rest = First(rest)
+			drawn += g.Text
+		}
+		if drawn != word || Width(word) != width {
+			t.Errorf("%+q is drawn as %+q in %d cells, want %d", word, drawn, Width(word), width)
+		}
+		if lines := Break(word+word, 2); strings.Join(lines, "") != word+word {
+			t.Errorf("%+q twice is broken into %+q", word, lines)
+		}
+	}
+}
+
 func TestCutAndBreakRespectWidth(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := rapid.StringOf(rapid.SampledFrom([]rune("ab  é日\u0301👩\u200d👧🇩🇪\x00\u202e"))).Draw(t, "text")

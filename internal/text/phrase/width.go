@@ -60,6 +60,22 @@ func Head(s string, w int) string {
 	return s[:len(s)-len(rest)]
 }
 
+// NonEmptyHead is like Head, for a loop that must advance. If the first glyph is wider than w, it
+// returns as many of its runes as fit, and at least one.
+func NonEmptyHead(s string, w int) string {
+	if head := Head(s, w); head != "" {
+		return head
+	}
+	first := s[:FirstLen(s)]
+	for i, r := range first {
+		w -= runeWidths.RuneWidth(r)
+		if w < 0 && i > 0 {
+			return first[:i]
+		}
+	}
+	return first
+}
+
 // Tail returns the longest suffix of s that fits in w cells.
 func Tail(s string, w int) string {
 	if isPrintableASCII(s) {
@@ -106,8 +122,8 @@ func Fill(items []string, between string, w int) (lines []string) {
 func Break(text string, w int) (lines []string) {
 	for _, line := range Wrap(text, w) {
 		for Width(line) > w {
-			head := Head(line, w)
-			if head == "" { // a wide character does not fit when w is 1
+			head := NonEmptyHead(line, w)
+			if Width(head) > w { // a wide character does not fit when w is 1
 				return lines
 			}
 			lines, line = append(lines, head), line[len(head):]

@@ -263,7 +263,7 @@ func (f *Focus) addNames(s *Step, text string) {
 // addNamesInWord adds the names that punctuation separates, as in "r1(bob),".
 func (f *Focus) addNamesInWord(s *Step, text string) {
 	for _, word := range strings.FieldsFunc(text, func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("/_-", r)
+		return !unicode.In(r, unicode.Letter, unicode.Mark, unicode.Digit) && !strings.ContainsRune("/_-", r)
 	}) {
 		lower := strings.ToLower(word)
 		switch {

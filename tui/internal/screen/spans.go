@@ -180,7 +180,7 @@ func (ss spans) hasWordWiderThan(w int) bool {
 
 // partOfWord returns the start of a text whose first word is wider than w cells.
 func partOfWord(text string, w int) string {
-	end := len(phrase.Head(text, w))
+	end := len(phrase.NonEmptyHead(text, w))
 	// A long key breaks before its value.
 	if equals := strings.IndexByte(text[:end], '='); equals > end/3 {
 		return text[:equals+1]

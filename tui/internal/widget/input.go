@@ -183,6 +183,8 @@ func (l Line) View(width int, blockCursor bool) []Span {
 			right += s.Text
 		}
 	}
+	// textinput may measure a glyph as narrower than the canvas does, as it does a joined emoji.
+	left = phrase.Tail(left, in.Width+1)
 	if len(left) < len(before) {
 		left = "…" + left
 	}
