@@ -17,7 +17,9 @@ type page struct {
 var helpPages []page
 
 // prosePages are the pages that do not merely list other topics.
-var prosePages = []string{"LINES", "SCRIPTS", "SQL", "PLACEMENT", "DIALECTS", "KEYBOARD", "RECORDING"}
+var prosePages = []string{
+	"LINES", "PASTE", "SCRIPTS", "OVERWRITING", "SQL", "PLACEMENT", "DIALECTS", "KEYBOARD", "RECORDING",
+}
 
 func init() { // avoids an initialization cycle: helpIndex lists the pages
 	helpPages = []page{
@@ -25,7 +27,9 @@ func init() { // avoids an initialization cycle: helpIndex lists the pages
 		{"STATEMENTS", helpStatements},
 		{"LESSONS", helpLessons},
 		{"LINES", helpFile("lines")},
+		{"PASTE", helpFile("paste")},
 		{"SCRIPTS", helpFile("scripts")},
+		{"OVERWRITING", helpFile("overwriting")},
 		{"SQL", helpFile("sql")},
 		{"SETTINGS", helpSettings},
 		{"POINTS", helpPoints},

@@ -49,7 +49,8 @@ var timeRows = []Row{
 			"transactions. SET latency and SET sync set the cost of messages and syncs. RETRY allows " +
 			"up to n retries, with an exponential BACKOFF. BREAKER is a circuit breaker: after n " +
 			"consecutive failures a client avoids the node for one second. TO writes the chart to an " +
-			".svg or .txt file. To read a file, use SOURCE or IMPORT.",
+			".svg or .txt file. HELP workload and HELP load-client have the details. To read a file, use " +
+			"SOURCE or IMPORT.",
 		Example: "SET latency 1ms; AFTER 1s KILL n2; LOAD transfer FOR 2s"},
 	{Form: "BREAK [node] point", Stmt: Break{}, Does: trait.OrdersEvents,
 		Text: "Sets a breakpoint: the cluster pauses when that node, or any node, reaches the " +
@@ -69,6 +70,8 @@ var timeRows = []Row{
 			"named by its prefix. If that session is waiting then, the statement runs when the wait " +
 			"ends. Its result is printed, but its error does not fail the script and EXPECT does not " +
 			"see it. It is not retried, and is lost when the program exits, but not by KILL and RECOVER of a node. " +
+			"It still runs after a KILL of its client, and --json gives its result the line of the AFTER. " +
+			"It cannot advance time, replace the cluster or use a file. " +
 			"For a reservation that must expire, use SAGA name TIMEOUT.",
 		Example: "PUT lamp on; AFTER 30s timer: PUT lamp off\nADVANCE 1m; GET lamp => off"},
 	{Form: "AFTER", Stmt: AfterList{}, Does: Inspects,
@@ -154,7 +157,9 @@ var inspectRows = []Row{
 			"statement in any session, or the victim of a PLAY. If that statement was a read outside a " +
 			"transaction, such as a GET that checks a commit, WHY usually explains the transaction before it too. " +
 			"A key stands for the transaction that holds it or last wrote it. For a node, WHY gives its faults, " +
-			"and the transaction that is stuck there, or else its latest. The names of sessions come first.",
+			"and the transaction that is stuck there, or else its latest. A session stands for its waiting " +
+			"statement, or else its latest transaction. WHY also takes a commit timestamp such as @2, and the name " +
+			"of a prepared transaction or a saga. A name means a session if there is one, then a node, and then a key.",
 		Example: "alice: BEGIN; LOCK bob; carol: PUT bob 1; WHY carol"},
 	{Form: "SHOW [setting]", Stmt: Show{}, Does: Inspects | Portable,
 		Text:    "Shows all settings, or one. HELP SETTINGS explains them.",
@@ -186,13 +191,15 @@ var checkRows = []Row{
 		Stmt: Invariant{}, Does: trait.Configures | Portable,
 		Text: "Declares the required sum of the values of some keys. It is checked immediately " +
 			"and at every later commit that writes one of them. A violating transaction still commits, " +
-			"and returns the error INVARIANT. Put white space around the =.",
+			"and returns the error INVARIANT. If the sum is wrong already, the invariant is set, with that error. " +
+			"Put white space around the =.",
 		Example: "PUT ann 10; PUT bob 20; INVARIANT money SUM KEYS ann bob = 30"},
 	{Form: "EXPLORE file [CRASHES n] [DROPS n] [DUPS n] [EXPECT]", Stmt: Explore{},
 		Does: Inspects | Unsaved,
 		Text: "Runs the model checker on a small script: it tries every possible order of events, " +
 			"with up to the given numbers of crashes, dropped messages and duplicated messages. " +
-			"With EXPECT, the script's expectations must hold in every order.",
+			"With EXPECT, the script's expectations must hold in every order. HELP set-up says which " +
+			"statements are explored, and HELP reduction which orders are skipped.",
 		Example: "EXPLORE transfer.kv CRASHES 1"},
 	{Form: "COMPARE file [UNDER name ...]", Stmt: Compare{}, Does: Inspects | Unsaved,
 		Text: "Runs a script or lesson once per configuration, each on a fresh cluster, and shows " +
@@ -294,7 +301,8 @@ var clusterRows = []Row{
 	{Form: "SOURCE file", Stmt: Source{},
 		Does: Inspects | trait.External | Unsaved | trait.ChangesDisk | Portable,
 		Text: "Runs a script on the current cluster and sessions. The path is relative to the " +
-			"file that contains the SOURCE.",
+			"file that contains the SOURCE, and ~/ is your home folder. Beyond 16 nested files or 50,000 files in " +
+			"all, it fails with LIMIT, even with --keep-going.",
 		Example: "SOURCE accounts.kv"},
 	{Form: "IMPORT file [INTO table] [PREFIX p] [HEADER ON|OFF] [SEPARATOR s] [ENCODING name] " +
 		"[DATA data]",
@@ -312,7 +320,7 @@ var clusterRows = []Row{
 			"with each result as an => expectation. It omits syntax errors, what BACK has undone, and " +
 			"statements such as HELP and EXPLORE. HISTORY writes the transaction history instead: " +
 			"for `conclave check`, or, if the name ends in .edn, for Jepsen's Elle, which requires " +
-			"every write of a key to have a distinct value.",
+			"every write of a key to have a distinct value. HELP OVERWRITING says what happens to a file that exists.",
 		Example: "PUT bob 1; SAVE run.kv"},
 	{Form: "BACKUP dir", Stmt: Backup{}, Does: Inspects | trait.External | trait.OutsideEffect | Unsaved,
 		Text: "Writes a consistent copy of the running cluster to a new or empty folder, which " +
@@ -333,7 +341,8 @@ var clusterRows = []Row{
 	{Form: "EXERCISE name", Stmt: extension.Exercise{},
 		Does: trait.ReplacesCluster | trait.External | Unsaved,
 		Text: "Starts an exercise, selected by name or number, on a fresh cluster, and shows its " +
-			"task. SCORE then shows your points, and SAVE writes the file to hand in.",
+			"task. SCORE then shows your points, and SAVE writes the file to hand in. To continue " +
+			"later, start the exercise again, and then SOURCE that file.",
 		Example: "EXERCISE write-skew; SCORE => score=0 task=total"},
 	{Form: "SCORE", Stmt: Score{}, Does: Inspects | trait.External | Unsaved,
 		Text: "In an exercise, shows the points that the run has earned so far, and why a task " +

@@ -6,8 +6,8 @@ import "conclave/repl/internal/trait"
 var dataRows = []Row{
 	{Form: "BEGIN [options]", Stmt: Begin{}, Does: Begins | Portable, Words: beginOptions,
 		Text: "Begins a transaction in this session. Options, in any order: OPTIMISTIC (conflicts " +
-			"are detected at COMMIT), PESSIMISTIC (each write locks its key) or LOCKING (strict " +
-			"two-phase locking: each read does too); READ ONLY; ON node, to " +
+			"are detected at COMMIT), PESSIMISTIC (each write locks its key) or LOCKING (each read does " +
+			"too: two-phase locking that is rigorous, and so also strict); READ ONLY; ON node, to " +
 			"choose the coordinator; AS OF ts, to read at a past timestamp; [ISOLATION] READ " +
 			"COMMITTED, SNAPSHOT or SERIALIZABLE; PRIORITY HIGH, NORMAL or LOW, for lock queues and " +
 			"deadlocks; RETRY, to keep the options and the age of this session's last aborted " +
