@@ -13,9 +13,13 @@ type quitDialog struct {
 	isOpen bool
 }
 
-// open quits, unless that would lose work done at the prompt. It asks first then.
+// open quits, unless that would lose work done at the prompt. It asks first then. A server that a
+// class is using counts down instead.
 func (d *quitDialog) open() tea.Cmd {
 	m := d.m
+	if m.server != nil && m.server.maybeStartCountdown() {
+		return nil
+	}
 	isWorkKept := m.world.returnsToREPL || m.world.hasDataDir
 	if isWorkKept || !m.prompt.hasUnsaved {
 		return m.quit()

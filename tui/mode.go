@@ -121,11 +121,14 @@ type modeStack []mode
 
 // modes returns the current stack. A closed dialog or search is on it too, but is off.
 func (m *model) modes() modeStack {
+	if m.isStopping() {
+		return modeStack{m.server.stop.mode()}
+	}
 	top := modeStack{m.quitDialog.mode(), m.editor.searchMode(), m.globalMode()}
 	switch {
 	case m.isTooSmall():
 		quit := binding{keys: "q", cmd: m.quitDialog.open}
-		return append(top, mode{name: "screen too small", bindings: []binding{quit}})
+		return append(top, mode{name: "screen too small", bindings: []binding{quit}, otherKey: m.handleUnboundKey})
 	case m.filter.isOpen():
 		return append(top, m.filter.mode())
 	case m.resultList.isOpen():

@@ -121,7 +121,7 @@ func (l *resultList) mode() mode {
 	toFailure := func(direction int) func() { return func() { l.selectFailure(direction) } }
 	return mode{
 		name: "all results", hidesLowerHints: true,
-		otherKey: func(tea.KeyMsg) (tea.Cmd, bool) { return nil, true },
+		otherKey: m.handleUnboundKey,
 		paste:    l.refusePaste,
 		bindings: []binding{
 			{keys: "esc ctrl+c", do: m.overlays.closeTop, hint: ifElse(isOnTop(), "close", "back"),

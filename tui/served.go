@@ -34,6 +34,12 @@ type servedModel struct {
 	splitHint string
 	// traffic charts the clients' commits, aborts and latencies. It can replace the picture.
 	traffic trafficView
+	// stop is nil unless the server is about to stop.
+	stop *stopCountdown
+	// invitation says how to open a terminal. It is as of the start, or of the last opening of the help.
+	invitation []string
+	// hasNewTerminal means that a terminal has joined since the dashboard's last statement.
+	hasNewTerminal bool
 }
 
 // refreshInterval is the time between two scenes. A shorter one would be unreadable under load.
@@ -57,7 +63,10 @@ func serveDashboard(s *repl.Screen) error {
 	return err
 }
 
-func (s *servedModel) Init() tea.Cmd { return func() tea.Msg { return refreshTick{} } }
+func (s *servedModel) Init() tea.Cmd {
+	s.invitation = live.Invite(s.server)
+	return func() tea.Msg { return refreshTick{} }
+}
 
 func (s *servedModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 	sess := s.server.Lock()
@@ -70,14 +79,22 @@ func (s *servedModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 	case resetDone:
 		s.dash.notice = msg.notice()
 	case refreshTick:
+		if s.stop != nil && s.stop.timeLeft() <= 0 {
+			return s, s.dash.quit()
+		}
 		s.refreshScene()
 		s.traffic.report = s.server.Traffic()
 		cmd = after(refreshInterval, refreshTick{})
 	default:
+		wasHelpOpen := s.dash.overlays.isTop(screen.HelpKeys)
 		_, cmd = s.dash.Update(msg)
+		if !wasHelpOpen && s.dash.overlays.isTop(screen.HelpKeys) {
+			// The machine may have moved to another network.
+			s.invitation = live.Invite(s.server)
+		}
 	}
 	s.splitHint = splitHint(sess.Cluster())
-	s.connections = s.server.Connections()
+	s.refreshConnections()
 	s.txnEnds = txnEndsOf(sess)
 	s.hasBegun = s.hasBegun || hasRunTxn(sess) || len(sess.Keys("", 1)) > 0
 	s.isPaused = isClusterPaused(sess)
@@ -91,6 +108,25 @@ func (s *servedModel) refreshScene() {
 		s.dash.refreshScene()
 		s.dash.keepLayout()
 	}
+}
+
+func (s *servedModel) refreshConnections() {
+	previous := s.connections
+	s.connections = s.server.Connections()
+	if len(s.connections) > 0 {
+		latest := s.connections[0]
+		hasJoined := live.IsTerminal(latest) && !slices.Contains(previous, latest)
+		s.hasNewTerminal = s.hasNewTerminal || hasJoined
+	}
+}
+
+func (s *servedModel) numTerminals() (n int) {
+	for _, c := range s.connections {
+		if live.IsTerminal(c) {
+			n++
+		}
+	}
+	return n
 }
 
 func txnEndsOf(sess *session.Sessions) map[string]string {
@@ -170,6 +206,7 @@ func (s *servedModel) togglePause() tea.Cmd {
 // connections' statements go to the server, and the others to the screen.
 func (s *servedModel) runJob(j job) tea.Cmd {
 	m := s.dash
+	s.hasNewTerminal = false
 	err := j(m.driver)
 	done := jobResult{scene: m.driver.Scene(sceneLimits(m.h)), place: m.driver.Place(), err: err}
 	for _, r := range m.driver.TakeResults() {
@@ -203,7 +240,17 @@ func (s *servedModel) View() string {
 	}
 	shown.Sessions = s.connectionRows(shown.Sessions)
 	s.applyAliases(shown.Sessions, detail.FactsOf(&shown.Step).SessionStatus)
-	joinHelp := append([]string{"Connect to " + s.server.URL}, live.Invitation(s.server)...)
+	if s.hasNewTerminal {
+		// The results of the dashboard's own statements would hide the rows of the connections.
+		shown.Step.Results = nil
+		detail.FactsOf(&shown.Step).ResultStatus = nil
+	}
+	s.dash.uiState.NumTerminals = s.numTerminals()
+	s.dash.uiState.Banner = ""
+	if s.stop != nil {
+		s.dash.uiState.Banner = s.stop.warning()
+	}
+	joinHelp := append([]string{"Connect to " + s.server.URL}, s.invitation...)
 	s.dash.uiState.JoinHelp = joinHelp
 	if len(s.connections) == 0 {
 		shown.Caption = joinHelp
@@ -245,6 +292,8 @@ func (s *servedModel) connectionRows(sessions []scene.Session) (rows []scene.Ses
 		if live.IsTerminal(connection) && row.Statement == "" {
 			row.Statement = "connected"
 			row.Answer = "no statement yet"
+			// The screen has room for a new result even if many sessions are waiting.
+			row.Changed = rank == 0
 		}
 		// Ago is the row's rank by recency, which is the order of s.connections. The driver cannot
 		// set it, because it has not run the clients' statements.

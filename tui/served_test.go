@@ -2,6 +2,7 @@ package tui
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -19,7 +20,8 @@ type fakeServer struct {
 	*harness
 	sess      *session.Sessions
 	report    traffic.Report
-	delivered string // the latest statement whose result has reached a connection
+	terminals []live.Connection // the most recently active first
+	delivered string            // the latest statement whose result has reached a connection
 }
 
 func (f *fakeServer) Lock() *session.Sessions  { return f.sess }
@@ -27,9 +29,9 @@ func (f *fakeServer) Unlock()                  {}
 func (f *fakeServer) Traffic() *traffic.Report { return &f.report }
 
 func (f *fakeServer) Connections() []live.Connection {
-	return []live.Connection{
+	return slices.Concat(f.terminals, []live.Connection{
 		{Session: "bob", Query: "UPDATE\n  t"}, {Session: "ann", Query: "SELECT 1"},
-	}
+	})
 }
 
 func (f *fakeServer) Deliver(r *session.Result) bool {
@@ -98,7 +100,7 @@ func TestServerLeavesTextToTheFilterAndTheCommandLine(t *testing.T) {
 	f.paste("n").shows(": n", "playing").press("odes; KILL n2", "enter").shows("DOWN")
 }
 
-func TestTrafficViewOpensAtTenTransactionsASecond(t *testing.T) {
+func TestTrafficViewOpensAfterThreeBusySecondsInARow(t *testing.T) {
 	f := newFakeServer(t)
 	f.report.Seconds = make([]traffic.Second, 61)
 	// This second was over a minute ago.
@@ -107,9 +109,12 @@ func TestTrafficViewOpensAtTenTransactionsASecond(t *testing.T) {
 		Commits: 7, Aborts: 2, Median: time.Millisecond, Tail: time.Second,
 	}
 	f.serve("").hides("commits/s")
-	f.report.Seconds[1] = traffic.Second{Commits: 6, Aborts: 4}
-	f.serve("").shows("hottest")
-	f.report.Seconds[1], f.report.Seconds[30] = f.report.Seconds[30], f.report.Seconds[1]
+	busy := traffic.Second{Commits: 6, Aborts: 4}
+	for _, i := range []int{1, 2, 4, 5, 30} {
+		f.report.Seconds[i] = busy
+		f.serve("").shows("7 commits/s   2 aborts/s").hides("hottest")
+	}
+	f.report.Seconds[6] = busy
 	f.serve("").shows("hottest").press("space").hides("commits/s").press("space")
 	f.press("v").hides("hottest", "timeline").
 		shows("7 commits/s   2 aborts/s   latency p50 1ms, p99 1s")

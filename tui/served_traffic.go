@@ -2,7 +2,6 @@ package tui
 
 import (
 	"fmt"
-	"slices"
 
 	tea "github.com/charmbracelet/bubbletea"
 
@@ -10,9 +9,15 @@ import (
 	"conclave/internal/text/phrase"
 )
 
-// A server is busy if it has ended at least busyRate transactions in one of the last busySeconds.
-// Single messages cannot be followed then, so the traffic view opens by itself.
-const busyRate, busySeconds = 10, 60
+const (
+	// A second is busy if at least busyRate transactions have ended in it.
+	busyRate = 10
+	// recentSeconds is how long a busy second affects the screen.
+	recentSeconds = 60
+	// After sustainedSeconds busy seconds in a row, single messages cannot be followed, so the traffic
+	// view opens by itself. A class that commits all at once must not open it.
+	sustainedSeconds = 3
+)
 
 // trafficView is the state of a server's traffic view, which shows rates and latencies instead of
 // messages.
@@ -29,28 +34,34 @@ const (
 	hiddenByUser
 )
 
-func (t *trafficView) isBusy() bool {
+// longestBusyRun returns the length of the longest run of busy seconds among the recent ones.
+func (t *trafficView) longestBusyRun() (longest int) {
 	if t.report == nil {
-		return false
+		return 0
 	}
-	recent := lastN(t.report.Seconds, busySeconds)
-	return slices.ContainsFunc(recent, func(s traffic.Second) bool {
-		return s.Commits+s.Aborts >= busyRate
-	})
+	run := 0
+	for _, s := range lastN(t.report.Seconds, recentSeconds) {
+		run++
+		if s.Commits+s.Aborts < busyRate {
+			run = 0
+		}
+		longest = max(longest, run)
+	}
+	return longest
 }
 
-// isShown reports whether the traffic view is on the screen. By default it is while the server is
-// busy, but not in a pause, which shows messages.
+// isShown reports whether the traffic view is on the screen. By default it is after sustained
+// traffic, but not in a pause, which shows messages.
 func (t *trafficView) isShown(isPaused bool) bool {
 	if t.visibility == shownWhileBusy {
-		return t.isBusy() && !isPaused
+		return t.longestBusyRun() >= sustainedSeconds && !isPaused
 	}
 	return t.visibility == shownByUser && t.report != nil
 }
 
-// summary returns the rates of a busy server in one line, for the other views, or "".
+// summary returns the rates in one line, for the other views, or "" if no recent second was busy.
 func (t *trafficView) summary(isPaused bool) string {
-	if isPaused || !t.isBusy() {
+	if isPaused || t.longestBusyRun() == 0 {
 		return ""
 	}
 	lastSecond := t.report.Last()

@@ -46,6 +46,8 @@ func (d *sessionNameDetector) handleKey(msg tea.KeyMsg) (cmd tea.Cmd, handled bo
 	isInName := d.name != "" && !d.hasColon
 	acceptsShortcuts := !m.isEditing() && !m.isTooSmall() && !m.resultList.isOpen()
 	switch {
+	case m.isStopping():
+		d.reset()
 	case d.hasColon && key == " ":
 		d.hasPaused = d.hasPaused || !isInBurst
 		return d.finish()

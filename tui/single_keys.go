@@ -3,6 +3,7 @@ package tui
 import (
 	"fmt"
 	"slices"
+	"unicode"
 
 	tea "github.com/charmbracelet/bubbletea"
 
@@ -66,10 +67,12 @@ func (k *singleKeys) overlayMode() mode {
 			hintRow("f", onlyIf(screen.FilterOf(&m.ui) != nil, "filter")),
 			hintRow("s", "save"),
 			hintRow("?", onlyIf(!m.overlays.isTop(screen.HelpKeys), "keys")),
-			hintRow("q", "quit"),
+			hintRow("q", k.quitHint()),
 		},
 	}
 }
+
+func (k *singleKeys) quitHint() string { return ifElse(k.m.server != nil, "stop the server", "quit") }
 
 // spaceHintInOverlay says what space does after it has closed the overlays, or is "" if it has
 // nothing to run.
@@ -337,7 +340,7 @@ func (k *singleKeys) screenMode() mode {
 	} else if m.hasScript() {
 		pageHelp = "step, even on a card"
 	}
-	return mode{name: "screen", bindings: []binding{
+	return mode{name: "screen", otherKey: m.handleUnboundKey, bindings: []binding{
 		{keys: "pgup ctrl+u", do: m.scrollPageAction(backward),
 			label: "pgup pgdn", help: pageHelp},
 		{keys: "pgdown ctrl+d", do: m.scrollPageAction(forward)},
@@ -345,7 +348,19 @@ func (k *singleKeys) screenMode() mode {
 		{keys: "end", do: toEnd(forward)},
 		{keys: "t", do: m.nextTheme, help: "next theme"},
 		{keys: "s", do: m.saveScreenshot, help: "save as text and SVG"},
-		{keys: "q", cmd: m.quitDialog.open,
-			hint: ifElse(m.server != nil, "stop the server", "quit"), help: "quit"},
+		{keys: "q", cmd: m.quitDialog.open, hint: k.quitHint(), help: "quit"},
 	}}
+}
+
+// handleUnboundKey takes a key that no mode has a binding for. A character outside ASCII usually comes
+// from another keyboard layout or from an input method, with which no letter would be a shortcut.
+func (m *model) handleUnboundKey(msg tea.KeyMsg) (cmd tea.Cmd, handled bool) {
+	if !isText(msg) || msg.Runes[0] <= unicode.MaxASCII {
+		return nil, true
+	}
+	q := m.questions.unanswered()
+	if startsAnswer := q != nil && q.hasWordWithPrefix(string(msg.Runes)); !startsAnswer {
+		m.notice = "the single keys need Latin letters, a to z: switch the keyboard layout or the input method"
+	}
+	return nil, true
 }

@@ -14,10 +14,12 @@ import (
 func (in *instance) showDashboard(o *repl.Options, signals <-chan os.Signal) int {
 	err := errors.New("this program has no dashboard")
 	if o.Dashboard != nil {
-		served := &live.Server{
-			Cluster: console.Live(in.db), URL: in.invitation.endpoint.URL(), Stdin: o.Stdin, Signals: signals,
+		served := &live.Server{Cluster: console.Live(in.db), Stdin: o.Stdin, Signals: signals}
+		invite := func() (url string, lines []string) {
+			v := in.invitation()
+			return v.endpoint.URL(), v.lines("This machine is on no network. Join one, and open ? again.")
 		}
-		live.SetInvitation(served, in.invitation.lines())
+		live.SetAccess(served, live.Access{HasPassword: in.endpoint.Password != "", Invite: invite})
 		err = o.Dashboard(&repl.Screen{Out: o.Stdout, Colour: o.Colour, LookupEnv: o.LookupEnv, Served: served})
 	}
 	if err != nil {

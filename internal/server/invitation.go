@@ -20,6 +20,11 @@ type invitation struct {
 	isOffline  bool // it listens on all interfaces, but none is on a network
 }
 
+// invitation returns the invitation for the networks that this machine is on now.
+func (in *instance) invitation() invitation {
+	return newInvitation(in.endpoint, in.listener.Addr().(*net.TCPAddr).IP, join.Interfaces)
+}
+
 // newInvitation returns the invitation of a server that listens on ip. local is its endpoint on this machine.
 func newInvitation(local child.Endpoint, ip net.IP, interfaces func() []join.Interface) invitation {
 	v := invitation{endpoint: local, isLoopback: ip.IsLoopback()}
@@ -36,8 +41,9 @@ func newInvitation(local child.Endpoint, ip net.IP, interfaces func() []join.Int
 	return v
 }
 
-// lines returns the invitation to open a terminal. The line with the command is indented.
-func (v invitation) lines() []string {
+// lines returns the invitation to open a terminal. The line with the command is indented. offlineNote is the last
+// line if the machine is on no network.
+func (v invitation) lines(offlineNote string) []string {
 	lines := []string{"To open a terminal, run:"}
 	if v.endpoint.Password != "" {
 		lines[0] = "To open a terminal, set " + passwordVariable + ", and run:"
@@ -48,7 +54,7 @@ func (v invitation) lines() []string {
 		lines = append(lines, "This machine is also "+strings.Join(others[:min(len(others), maxOtherHosts)], ", "))
 	}
 	if v.isOffline {
-		lines = append(lines, "This machine was on no network when the server started.")
+		lines = append(lines, offlineNote)
 	}
 	return lines
 }
@@ -56,6 +62,7 @@ func (v invitation) lines() []string {
 // print writes the invitation, unless only this machine can connect.
 func (v invitation) print(w io.Writer) {
 	if !v.isLoopback {
-		fmt.Fprintln(w, "conclave: "+strings.Join(v.lines(), "\n"))
+		lines := v.lines("This machine was on no network when the server started.")
+		fmt.Fprintln(w, "conclave: "+strings.Join(lines, "\n"))
 	}
 }

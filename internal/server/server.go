@@ -44,7 +44,6 @@ import (
 	"conclave/internal/server/database"
 	"conclave/internal/server/fault"
 	"conclave/internal/server/initfile"
-	"conclave/internal/server/join"
 	"conclave/internal/sessionapi/crashreport"
 	"conclave/internal/verdict"
 	"conclave/repl"
@@ -102,7 +101,7 @@ func Run(o *repl.Options, opts Options) int {
 		urlOutput = o.Stderr
 	}
 	fmt.Fprintln(urlOutput, in.endpoint.URL())
-	in.invitation.print(o.Stderr)
+	in.invitation().print(o.Stderr)
 	code := 0
 	switch {
 	case len(opts.Command) > 0:
@@ -149,8 +148,6 @@ type instance struct {
 	faults   *fault.Injector
 	listener net.Listener
 	endpoint child.Endpoint // for a client on this machine
-
-	invitation invitation
 }
 
 // start opens the back end, and accepts connections in a new goroutine. With --setup, no fault
@@ -183,7 +180,6 @@ func start(o *repl.Options, opts Options) (in *instance, err error) {
 		host = "127.0.0.1"
 	}
 	in.endpoint = in.endpoint.At(host, port)
-	in.invitation = newInvitation(in.endpoint, ip, join.Interfaces)
 	if len(opts.Setup) > 0 {
 		in.faults.Suspend()
 	}

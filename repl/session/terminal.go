@@ -78,6 +78,14 @@ func (hooks) MarkTerminal(s *Sessions, name string) {
 	c.terminal = &terminalState{current: c}
 }
 
+// TerminalOf returns the name of the terminal that has begun a transaction, or "" if no terminal has.
+func (hooks) TerminalOf(s *Sessions, txn uint64) string {
+	if c := s.clients.find(s.Owner(txn)); c != nil && c.terminal != nil {
+		return c.Name
+	}
+	return ""
+}
+
 // AsTerminal calls run while a terminal is the current session.
 func (hooks) AsTerminal(s *Sessions, name string, run func()) {
 	t := s.clients.find(name).terminal

@@ -92,7 +92,7 @@ func (b *sceneBuilder) session(c *session.ClientView) sessionRow {
 		hasLeftLockQueue := w.For.Key != "" && w.For.Txn == 0
 		switch {
 		case request != nil && !isExplained:
-			s.Answer = "waits " + waitfor.DescribeAs(request, formatData(request.Key), b.name)
+			s.Answer = "waits " + waitfor.DescribeAs(request, formatData(request.Key), b.nameWithTerminal)
 		case hasLeftLockQueue:
 			s.Answer = "waits for a reply"
 		case reason == view.WaitStep:
@@ -116,7 +116,13 @@ func (b *sceneBuilder) answerOfWait(sessionName string, wait *view.Wait) string 
 			return "waits for " + plan.Line()
 		}
 	}
-	return formatWait(wait, b.name)
+	return formatWait(wait, b.nameWithTerminal)
+}
+
+// nameWithTerminal is like name, but adds the terminal that has begun the transaction, as in "T1 of ann".
+// The row of that terminal may not be on the screen.
+func (b *sceneBuilder) nameWithTerminal(txn uint64) string {
+	return phrase.TxnOf(b.name(txn), sanitize(sessionhook.Sessions.TerminalOf(b.driver.sess, txn)))
 }
 
 const maxRecentSessions = 16

@@ -87,7 +87,7 @@ type txnState struct {
 // statementState is a connection's latest statement.
 type statementState struct {
 	query      string            // the statement's text
-	activeAt   time.Time         // when the statement began
+	activeAt   time.Time         // when the statement began, or the terminal joined
 	isActive   bool              // the statement has not ended
 	run        exec.Run          // the statement's execution
 	hasRun     bool              // run is not zero

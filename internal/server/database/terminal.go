@@ -39,6 +39,8 @@ func (c *Conn) BecomeTerminal(name string, send func(*remote.Reply) *sqlerr.Erro
 	defer c.db.unlock()
 	c.host = &TerminalHost{c: c, send: send, txns: terminalTxns{c: c}}
 	c.host.terminal = c.db.config.Language.NewTerminal(name, c.host)
+	// The dashboard shows the most recently active connections, and so shows a terminal that has just joined.
+	c.activeAt = c.db.clock.lockedAt
 	c.session.Close()
 	c.session = c.db.console.AttachTerminal(c.host.terminal)
 	c.db.tracing.keep(c.db)

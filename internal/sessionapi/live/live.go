@@ -17,14 +17,30 @@ type Server struct {
 	Stdin   *os.File
 	Signals <-chan os.Signal // the dashboard quits at the first one
 
-	invitation []string
+	access Access
 }
 
-// SetInvitation sets the lines that say how to open a terminal on s.
-func SetInvitation(s *Server, lines []string) { s.invitation = lines }
+// Access says how clients get into a server.
+type Access struct {
+	HasPassword bool
+	// Invite looks at the machine's network interfaces. It returns the server's URL, and the lines that say how to
+	// open a terminal.
+	Invite func() (url string, lines []string)
+}
 
-// Invitation returns the lines of SetInvitation.
-func Invitation(s *Server) []string { return s.invitation }
+// SetAccess sets how clients get into s.
+func SetAccess(s *Server, access Access) { s.access = access }
+
+// HasPassword reports whether the clients of s need a password.
+func HasPassword(s *Server) bool { return s.access.HasPassword }
+
+// Invite updates s.URL, and returns the lines that say how to open a terminal on s now.
+func Invite(s *Server) (lines []string) {
+	if s.access.Invite != nil {
+		s.URL, lines = s.access.Invite()
+	}
+	return lines
+}
 
 // Admin runs the statements that concern the server rather than its cluster. The Cluster of `conclave serve`
 // implements it too. Other modules can reach Cluster, which therefore gains no methods.

@@ -145,6 +145,8 @@ func (p *painter) dividerStatus() (label, text string) {
 	switch {
 	case numInFlight > 0 && hidesMessages:
 		return " ", phrase.Count(numInFlight, "message") + " in flight"
+	case p.ui.state.NumTerminals > 0:
+		return " ", phrase.Count(p.ui.state.NumTerminals, "terminal")
 	case s.Step.IsRunning:
 		return " now  ", s.Step.Next
 	case s.Offered != "":

@@ -58,6 +58,16 @@ func (p *painter) drawFooter() {
 	}
 }
 
+// drawBanner draws State.Banner, which must not be empty, as a band above the footer.
+func (p *painter) drawBanner() {
+	lines := phrase.Break(p.ui.state.Banner, p.c.W-2*edgeWidth)
+	a := rowsFrom(p.c.All(), p.footerTop()-len(lines), len(lines))
+	a.Fill(style.BandBad)
+	for y, line := range lines {
+		a.Put(edgeWidth, y, line, style.BandBad)
+	}
+}
+
 // drawHints draws as many hints as fit. The last one, which leads to the help or out of a mode, is
 // always drawn, at the right edge.
 func drawHints(a canvas.Area, hints []Hint) {

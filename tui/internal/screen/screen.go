@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -64,6 +65,9 @@ func (p *painter) paint() *canvas.Canvas {
 		p.drawOverlay(&ui.Overlays[i])
 	}
 	p.drawFooter()
+	if ui.state.Banner != "" {
+		p.drawBanner()
+	}
 	return p.c
 }
 
@@ -125,11 +129,13 @@ func (p *painter) isSelected(n *scene.Node) bool {
 
 func (p *painter) drawTooSmall() {
 	text := fmt.Sprintf(
-		"The dashboard needs %d columns and %d rows; this terminal has %d and %d. Press q to quit.",
+		"The dashboard needs %d columns and %d rows; this terminal has %d and %d. "+
+			"Use a smaller font or a larger window. Press q to quit.",
 		layout.LeastWidth, layout.LeastHeight, p.c.W, p.c.H)
 	if p.s.Notice != "" {
 		text += " " + p.s.Notice
 	}
+	text = cmp.Or(p.ui.state.Banner, text)
 	a := p.c.All()
 	lines := phrase.Break(text, a.W)
 	for y, l := range lines {

@@ -40,6 +40,10 @@ type State struct {
 
 	// JoinHelp says how to connect to the server. The help overlay starts with these lines.
 	JoinHelp []string
+	// NumTerminals counts the terminals that are connected to the server.
+	NumTerminals int
+	// Banner is an urgent message, or "". It covers the rows above the footer, even those of an overlay.
+	Banner string
 
 	Feedback Feedback
 	// SearchedEvents has more of the trace than the scene does. It is nil unless the events are filtered.
