@@ -273,7 +273,7 @@ func (r *remoteRunner) noteSilence() {
 }
 
 func (r *remoteRunner) display() remote.Display {
-	d := remote.Display{HasColour: r.text.Style.hasColour()}
+	d := remote.Display{HasColour: r.text.Style.hasColour(), IsLinear: r.text.isLinear()}
 	d.Term, _ = r.opts.LookupEnv("TERM")
 	d.ColorTerm, _ = r.opts.LookupEnv("COLORTERM")
 	if r.text.Width != nil {

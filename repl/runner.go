@@ -15,6 +15,7 @@ import (
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/progress"
 	"conclave/repl/internal/lessoncmd"
 	"conclave/repl/lang"
@@ -82,6 +83,7 @@ func newRunner(o *Options) *runner {
 		return r
 	}
 	r.text = &Text{}
+	linear.SetMode(r.text, linear.IsRequested(o.LookupEnv))
 	if tty.UsesColour(string(o.Colour), r.out.isTerminal, o.LookupEnv) {
 		palette.Attach(&r.text.Style, palette.For(o.LookupEnv))
 	}

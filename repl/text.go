@@ -30,6 +30,8 @@ type Text struct {
 	Width  func() int // returns the screen width; nil means defaultWidth
 	Timing bool       // set by TIMING ON
 	tight  bool       // separate table columns by one space instead of two
+
+	linearMode
 }
 
 const (
@@ -46,6 +48,9 @@ type label struct {
 
 // Append appends the lines for r to dst.
 func (t *Text) Append(dst []byte, r *session.Result) []byte {
+	if t.isLinear() {
+		r = withoutPictures(r)
+	}
 	if hasWarningsFirst(r) {
 		return t.appendResult(append(t.appendWarnings(dst, r), '\n'), r)
 	}
@@ -114,7 +119,7 @@ func (t *Text) appendSuccess(dst []byte, r *session.Result) []byte {
 		return t.appendComparison(t.appendNotes(dst, notes), r)
 	case lang.Wal:
 		// As in a comparison, the columns move closer together if the table then fits the screen.
-		if r.Rows != nil && !t.fits(r.Rows, false) && t.fits(r.Rows, true) {
+		if r.Rows != nil && !t.isLinear() && !t.fits(r.Rows, false) && t.fits(r.Rows, true) {
 			return (&Text{Style: t.Style, tight: true}).appendTable(t.appendNotes(dst, notes), r.Rows)
 		}
 	case lang.Why:
@@ -252,6 +257,9 @@ func (t *Text) appendPairs(dst []byte, r *session.Result, notes []string) []byte
 		return t.appendLine(dst, label{dim, "EMPTY"}, describeEmpty(r.Stmt), notes)
 	}
 	dst = t.appendNotes(dst, notes)
+	if t.isLinear() {
+		return appendPairsAsSentences(dst, r.Pairs)
+	}
 	limit := 0
 	for _, p := range r.Pairs {
 		limit = max(limit, min(phrase.Width(quoteData(p.Key)), maxColumnWidth))

@@ -9,17 +9,27 @@ import (
 	"conclave/repl/session"
 )
 
-// appendComparison appends the table and summary of COMPARE. If the table is too wide its columns
-// are moved closer together, and if that is not enough the last columns get their own table.
+// appendComparison appends the table and summary of COMPARE.
 func (t *Text) appendComparison(dst []byte, r *session.Result) []byte {
-	for i, table := range t.splitToFit(r.Rows) {
+	if t.isLinear() {
+		dst = t.appendTable(dst, r.Rows)
+	} else {
+		dst = t.appendTableInParts(dst, r.Rows)
+	}
+	for sentence := range strings.Lines(r.Text) {
+		dst = t.appendParagraphs(append(dst, '\n'), strings.TrimSpace(sentence))
+	}
+	return dst
+}
+
+// appendTableInParts appends a table. If it is too wide its columns are moved closer together, and if that is not
+// enough the last columns get their own table.
+func (t *Text) appendTableInParts(dst []byte, whole *result.Table) []byte {
+	for i, table := range t.splitToFit(whole) {
 		if i > 0 {
 			dst = append(dst, '\n')
 		}
 		dst = (&Text{Style: t.Style, tight: !t.fits(table, false)}).appendTable(dst, table)
-	}
-	for sentence := range strings.Lines(r.Text) {
-		dst = t.appendParagraphs(append(dst, '\n'), strings.TrimSpace(sentence))
 	}
 	return dst
 }

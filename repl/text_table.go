@@ -18,6 +18,9 @@ func (t *Text) appendTable(dst []byte, tab *result.Table) []byte {
 	if len(tab.Rows) == 0 {
 		return t.appendLine(dst, label{dim, "(no rows)"}, "", nil)
 	}
+	if t.isLinear() {
+		return appendRowsAsSentences(dst, tab)
+	}
 	// texts has the headers, and then the cells row by row. A small table stays on the stack.
 	n := len(tab.Columns)
 	texts, widths := slices.Grow(make([]string, 0, 16), n*(1+len(tab.Rows))), make([]int, 0, 8)

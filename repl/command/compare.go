@@ -8,6 +8,7 @@ import (
 
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 	"conclave/internal/text/synonym"
 	"conclave/internal/verdict"
@@ -153,7 +154,9 @@ func (c *comparison) print(o *repl.Options, statement string) int {
 
 // printResult prints a result as the prompt would, and returns the exit code.
 func printResult(o *repl.Options, r *session.Result) int {
-	var printer repl.Printer = &repl.Text{}
+	text := new(repl.Text)
+	linear.SetMode(text, linear.IsRequested(o.LookupEnv))
+	var printer repl.Printer = text
 	if o.JSON {
 		printer = repl.JSON{}
 	}

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/explain/timeaxis"
 	"conclave/internal/explain/txntrace"
+	"conclave/internal/text/linear"
 )
 
 // This file writes the sentences of WHY for clocks, leader leases and Percolator.
@@ -29,21 +30,27 @@ func (e *explanation) addTimeAxes(txn uint64) {
 	interval := t.LastOfKind(txntrace.Now, engine.TraceUncertainty)
 	switch {
 	case read != nil:
-		e.addParagraph(timeaxis.Of(read.TraceView))
+		e.addAxis(timeaxis.Of(read.TraceView), timeaxis.Sentences(read.TraceView))
 	case interval != nil && e.txnView(txn) != nil:
 		e.addf("A version in its uncertainty interval would restart or abort it.")
-		e.addParagraph(timeaxis.Of(interval.TraceView))
+		e.addAxis(timeaxis.Of(interval.TraceView), timeaxis.Sentences(interval.TraceView))
 	}
 	if wait := t.LastOfKind(txntrace.Now, engine.TraceCommitWait); wait != nil {
 		progress, _ := e.commitProgress(txn)
-		draw := timeaxis.OfInterruptedWait
+		draw, word := timeaxis.OfInterruptedWait, timeaxis.SentencesOfInterruptedWait
 		if t.HasEndedCommitWait(wait) {
-			draw = timeaxis.OfEndedWait
+			draw, word = timeaxis.OfEndedWait, timeaxis.SentencesOfEndedWait
 		} else if progress.Phase == view.PhaseCommitWait {
-			draw = timeaxis.Of
+			draw, word = timeaxis.Of, timeaxis.Sentences
 		}
-		e.addParagraph(draw(wait.TraceView))
+		e.addAxis(draw(wait.TraceView), word(wait.TraceView))
 	}
+}
+
+// addAxis adds a time axis, with its words for linear text.
+func (e *explanation) addAxis(drawing, words string) {
+	e.addParagraph(drawing)
+	e.alternatives = append(e.alternatives, linear.Alternative{Drawing: drawing, Words: words})
 }
 
 // explainExceededOffset names the two clocks that differ most, if they break the bound on which the timestamp source

@@ -14,6 +14,7 @@ import (
 	"conclave/internal/protocol/repair"
 	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/keyfit"
+	"conclave/internal/text/linear"
 	"conclave/repl/lang"
 )
 
@@ -154,7 +155,13 @@ type Explanation struct {
 	Summary string
 	Steps   []string
 	Rule    string
+
+	//lint:ignore U1000 Package linear reaches it through the interface Holder.
+	alternatives
 }
+
+// alternatives holds the words for the pictures in a text.
+type alternatives = linear.Attachment
 
 // explanation accumulates the paragraphs of one WHY. Each of its methods queries the cluster itself,
 // so they can be combined freely.
@@ -166,6 +173,9 @@ type explanation struct {
 	account   *why.Account
 	models    map[uint64]*txntrace.Txn // caches modelOf
 	keys      *keyfit.Set              // see quoteKey
+
+	// alternatives has the words for the pictures that text may have.
+	alternatives []linear.Alternative
 }
 
 func (e *explanation) addf(format string, args ...any) {
@@ -181,7 +191,9 @@ func (e *explanation) addParagraph(text string) {
 
 // accountOf returns the account of a transaction.
 func (e *explanation) accountOf(txn uint64) *why.Account {
-	return why.From(e.modelOf(txn), e.namer())
+	a := why.From(e.modelOf(txn), e.namer())
+	e.alternatives = append(e.alternatives, a.Alternatives...)
+	return a
 }
 
 // modelOf returns the model of a transaction. The cluster does not change during a WHY, so each is read once.
@@ -224,6 +236,7 @@ func (e *explanation) addAccount(a *why.Account) {
 
 func (e *explanation) result() Explanation {
 	result := Explanation{Text: e.text}
+	linear.Add(&result, e.alternatives...)
 	if a := e.account; a != nil {
 		result.Summary = a.Summary
 		result.Rule = a.Rule

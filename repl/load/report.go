@@ -79,6 +79,14 @@ func (f *Figures) Percentile(p int64) time.Duration {
 	return 0
 }
 
+// numFailed returns the number of attempts that have not committed, or not as far as the client knows.
+func (f *Figures) numFailed() int64 { return f.Retried + f.GivenUp + f.Unknown }
+
+// perSecond returns the rate of n events in the period.
+func (f *Figures) perSecond(n int64) float64 {
+	return float64(n) / max(f.To-f.From, time.Microsecond).Seconds()
+}
+
 // sum adds up consecutive slices.
 func sum(parts []Figures) Figures {
 	f := Figures{From: parts[0].From, latencies: map[time.Duration]int64{}}
@@ -141,12 +149,15 @@ func (r *Report) Title() string {
 // cell is a column of the summary table.
 type cell struct{ name, value string }
 
+// noFigure is the value of a cell that needs a commit, if there was none.
+const noFigure = "-"
+
 func (r *Report) cells() []cell {
 	f := r.Total()
 	latency := func(p int64) string { return f.Percentile(p).String() }
 	perCommit := func(n int64) string { return fmt.Sprintf("%.1f", float64(n)/float64(f.Committed)) }
 	if f.Committed == 0 {
-		latency = func(int64) string { return "-" }
+		latency = func(int64) string { return noFigure }
 		perCommit = latency
 	}
 	return []cell{

@@ -36,10 +36,9 @@ func (r *Report) series(columns int) []series {
 	for c := 0; c*numSlices/columns < len(r.slices); c++ {
 		from := c * numSlices / columns
 		f := sum(r.slices[from:min(max((c+1)*numSlices/columns, from+1), len(r.slices))])
-		seconds := max(f.To-f.From, time.Microsecond).Seconds()
 		for i, v := range []float64{
-			float64(f.Committed) / seconds, float64(f.Percentile(99)),
-			float64(f.Retried+f.GivenUp+f.Unknown) / seconds, float64(f.Blocked),
+			f.perSecond(f.Committed), float64(f.Percentile(99)),
+			f.perSecond(f.numFailed()), float64(f.Blocked),
 		} {
 			all[i].values = append(all[i].values, v)
 		}

@@ -9,6 +9,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/protocol/repair"
 	"conclave/internal/sessionapi/txnname"
+	"conclave/internal/text/linear"
 	"conclave/repl/internal/extension"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
@@ -90,7 +91,12 @@ type Result struct {
 
 	//lint:ignore U1000 Package txnname reaches it through the interface Holder.
 	mentions
+	//lint:ignore U1000 Package linear reaches it through the interface Holder.
+	alternatives
 }
+
+// alternatives holds the words for the pictures in a result's Text.
+type alternatives = linear.Attachment
 
 // Plain reports whether the statement succeeded, and neither inspects the cluster nor reads or
 // writes data.

@@ -12,6 +12,7 @@ import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/protocol"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/load"
@@ -73,7 +74,8 @@ func handleLoad(s *Sessions, call *callState, st lang.Load) *Error {
 	l := startLoad(s, call, st)
 	l.run()
 	report := l.end()
-	call.Result.Load, call.Result.Text = report, report.Text()
+	call.Result.Load = report
+	call.Draw(report.Text(), linear.OfLoad(report))
 	call.Result.Rows, call.Result.Total = loadRows(report, report.Intervals()...),
 		loadRows(report, report.Total())
 	if draw != nil && !s.replaying {

@@ -18,6 +18,7 @@ import (
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/extension"
 	"conclave/repl/internal/warning"
@@ -182,6 +183,7 @@ func (q *query) Poll() error {
 // fill copies the query's output into r.
 func (q *query) fill(r *Result) {
 	r.Text, r.Told = q.Text, q.Told
+	linear.Add(r, linear.Of(&q.Answer)...)
 	columns := q.Columns
 	if q.utility != nil {
 		columns = q.conn.Finish(q.utility, q.Call, &q.Answer).Columns

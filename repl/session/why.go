@@ -11,6 +11,7 @@ import (
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol/repair"
 	"conclave/internal/sessionapi/txnname"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 	"conclave/repl/explain"
 	"conclave/repl/lang"
@@ -70,6 +71,7 @@ func explainID(s *Sessions, r *Result, id lang.TxnID) *Error {
 	if explainTxn(s, &other, uint64(id)) == nil {
 		r.Subject = other.Subject
 		r.Text += "\nAnother transaction has the ID " + other.Subject + ". " + other.Text
+		linear.Add(r, linear.Of(&other)...)
 	}
 	return nil
 }
@@ -142,6 +144,7 @@ func explainIdleTxn(s *Sessions, r *Result, txn uint64) {
 
 func setExplanation(r *Result, e explain.Explanation) {
 	r.Text = e.Text
+	linear.Add(r, linear.Of(&e)...)
 	r.Account = nil
 	if e.Summary != "" {
 		r.Account = &result.Account{Summary: e.Summary, Steps: e.Steps, Rule: e.Rule}

@@ -159,12 +159,22 @@ var RoleTones = map[string]cells.Tone{
 	view.RolePreCandidate: cells.Doubt, view.RoleDown: cells.Bad,
 }
 
+// roleStaleLeader is the role of a leader that does not know yet that another has replaced it.
+const roleStaleLeader = "stale leader"
+
+func (t *Table) roleOf(r *view.RaftReplica) string {
+	if r.Role == view.RoleLeader && r.Node != t.Leader {
+		return roleStaleLeader
+	}
+	return r.Role
+}
+
 func (t *Table) row(g grid, r *view.RaftReplica) Line {
 	l := Line{Node: r.Node, Changed: t.hasChanged(r)}
 	l.add(cells.Plain, fmt.Sprintf("%-*s", nodeWidth, r.Node))
-	role, tone := r.Role, RoleTones[r.Role]
-	if role == view.RoleLeader && r.Node != t.Leader {
-		role, tone = "stale leader", cells.Doubt
+	role, tone := t.roleOf(r), RoleTones[r.Role]
+	if role == roleStaleLeader {
+		tone = cells.Doubt
 	}
 	l.add(tone, fmt.Sprintf("%-*s", roleWidth, role))
 	l.addTerm(r.Term, fmt.Sprint("term ", r.Term))
@@ -226,12 +236,17 @@ func (t *Table) votesOrMatch(r *view.RaftReplica) string {
 	case r.Role == view.RoleDown || r.Role == view.RoleLeader:
 	case t.Leader != "":
 		return strconv.FormatUint(r.Match, 10)
-	case slices.ContainsFunc(t.Replicas, func(c view.RaftReplica) bool {
-		return c.Node == r.VotedFor && c.Role == view.RoleCandidate && c.Term == r.Term
-	}):
+	case t.hasVotedForCandidate(r):
 		return "for " + r.VotedFor
 	}
 	return ""
+}
+
+// hasVotedForCandidate reports whether a replica has voted in an election that is still open.
+func (t *Table) hasVotedForCandidate(r *view.RaftReplica) bool {
+	return slices.ContainsFunc(t.Replicas, func(c view.RaftReplica) bool {
+		return c.Node == r.VotedFor && c.Role == view.RoleCandidate && c.Term == r.Term
+	})
 }
 
 // addTimer adds the time left on a replica's election timer. All bars have the same scale, the

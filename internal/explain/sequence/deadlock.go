@@ -2,6 +2,7 @@ package sequence
 
 import (
 	"slices"
+	"strings"
 
 	"conclave/engine"
 	"conclave/engine/view"
@@ -58,9 +59,15 @@ func findProbeChain(trace []engine.TraceView, txn uint64) probeChain {
 // onDeadlock marks the detection of the cycle, at the victim's coordinator.
 func (col *collector) onDeadlock(v *engine.TraceView) {
 	victim := col.name(v.Txn)
-	path := view.Items(v.Payload.Path)
-	cycle := joinNames(append(path, path[0]), col.name, " → ")
+	cycle := strings.Join(cycleOf(v, col.name), PathArrow)
 	col.mark(v, Note, Failure,
 		"deadlock: "+cycle+", "+victim+" is the victim", "deadlock: "+victim+" is the victim",
 		"deadlock: "+victim, "deadlock")
+}
+
+// cycleOf returns the names of the transactions in a deadlock, each before the one that it waits for. The first is
+// also the last.
+func cycleOf(deadlock *engine.TraceView, name func(uint64) string) []string {
+	names := namesOf(view.Items(deadlock.Payload.Path), name)
+	return append(names, names[0])
 }

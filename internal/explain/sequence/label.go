@@ -49,7 +49,7 @@ func MessageLabels(v *engine.TraceView, name func(uint64) string) []string {
 		return WaitingLabels(v, joinNames(view.Items(v.Payload.Holders), name, ", "))
 	case view.MsgProbe, view.MsgDeadlockProbe, view.MsgVictim:
 		if path := view.Items(v.Payload.Path); len(path) > 0 {
-			return []string{typ + " " + joinNames(path, name, " → "), typ}
+			return []string{typ + " " + joinNames(path, name, PathArrow), typ}
 		}
 	case view.MsgWound:
 		if older := v.Payload.Other; older != 0 {
@@ -116,12 +116,24 @@ func WaitingLabels(v *engine.TraceView, names string) []string {
 	return []string{"WAITING for " + names, "WAITING"}
 }
 
+// PathArrow separates the transactions of a path in the wait-for graph.
+const PathArrow = " → "
+
+// HasPath reports whether the labels of a type of message show such a path.
+func HasPath(messageType string) bool {
+	return messageType == view.MsgProbe || messageType == view.MsgDeadlockProbe || messageType == view.MsgVictim
+}
+
 func joinNames(txns []uint64, name func(uint64) string, separator string) string {
+	return strings.Join(namesOf(txns, name), separator)
+}
+
+func namesOf(txns []uint64, name func(uint64) string) []string {
 	names := make([]string, len(txns))
 	for i, txn := range txns {
 		names[i] = name(txn)
 	}
-	return strings.Join(names, separator)
+	return names
 }
 
 func scanLabels(p *view.Payload) []string {

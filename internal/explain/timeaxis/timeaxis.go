@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/engine/view"
 	"conclave/internal/protocol/timestamp"
 	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
@@ -29,12 +28,8 @@ func Of(v *engine.TraceView) string {
 		return fmt.Sprintf("%s is uncertain from snapshot %s %s to limit %s", phrase.Txn(v.Txn),
 			timestamp.Millis(from), draw(from, to, -1), timestamp.Millis(to))
 	case engine.TraceUncertainRead:
-		verb := "aborts"
-		if v.Status() == view.UncertainRestart {
-			verb = "restarts"
-		}
 		to := timestamp.Reading(v.UncertaintyLimit())
-		return fmt.Sprintf("%s %s: snapshot %s %s limit %s, ● %s @%s", phrase.Txn(v.Txn), verb,
+		return fmt.Sprintf("%s %s: snapshot %s %s limit %s, ● %s @%s", phrase.Txn(v.Txn), verbOfUncertainRead(v),
 			timestamp.Millis(from), draw(from, to, timestamp.Reading(v.Timestamp())), timestamp.Millis(to),
 			keyfit.Of().Fit(lang.Quote(v.Key()), keyfit.MaxShort), timestamp.Millis(timestamp.Reading(v.Timestamp())))
 	case engine.TraceCommitWait:

@@ -10,6 +10,7 @@ import (
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/keyfit"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 )
 
@@ -34,6 +35,8 @@ type Account struct {
 	// IsTruncated is true if the trace does not reach back to the transaction's beginning.
 	IsTruncated bool
 	hasAnomaly  bool
+	// Alternatives has the words, for linear text, of the wait-for cycles that its sentences draw with arrows.
+	Alternatives []linear.Alternative
 }
 
 // HasAnomaly reports whether an account names an anomaly that the transaction's isolation level has allowed.
@@ -68,6 +71,8 @@ type writer struct {
 	keys     *keyfit.Set       // see quote
 	// isInSummary has the events that the first sentence describes. Their steps do not repeat the details.
 	isInSummary map[*txntrace.Event]bool
+	// alternatives becomes Account.Alternatives.
+	alternatives []linear.Alternative
 }
 
 // From returns the account of a transaction that has been read.
@@ -93,6 +98,7 @@ func From(t *txntrace.Txn, names txnname.Namer) *Account {
 	}
 	a.Read = w.read
 	a.Steps = w.steps(maxWords - countWords(a.Text()))
+	a.Alternatives = w.alternatives
 	return a
 }
 

@@ -10,6 +10,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 )
 
@@ -338,7 +339,10 @@ func (w *writer) describeCycle(deadlock *txntrace.Event) string {
 		return fmt.Sprintf("of %d transactions", len(names))
 	}
 	start := max(slices.Index(names, w.txnName()), 0)
-	return strings.Join(slices.Concat(names[start:], names[:start+1]), " → ")
+	names = slices.Concat(names[start:], names[:start+1])
+	cycle := linear.Alternative{Drawing: strings.Join(names, " → "), Words: "in which " + linear.WaitChain(names)}
+	w.alternatives = append(w.alternatives, cycle)
+	return cycle.Drawing
 }
 
 // abortInMemoryClause returns the clause of a participant that aborts without a record, or nil for any

@@ -11,6 +11,7 @@ import (
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sql/conn"
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/text/linear"
 	"conclave/internal/verdict"
 	"conclave/repl"
 	"conclave/repl/lang"
@@ -40,6 +41,7 @@ func (o *terminalOutput) prepare(request *remote.Request) {
 		return
 	}
 	o.display = d
+	linear.SetMode(&o.printer, d.IsLinear)
 	o.printer.Width = nil
 	if d.Width > 0 {
 		o.printer.Width = func() int { return min(d.Width, maxWidth) }

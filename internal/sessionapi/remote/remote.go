@@ -84,6 +84,8 @@ type Display struct {
 	HasColour bool
 	// Term and ColorTerm are the variables TERM and COLORTERM, which select the palette.
 	Term, ColorTerm string
+	// IsLinear asks for pictures and tables as sentences.
+	IsLinear bool `json:",omitempty"`
 }
 
 // Reply is a message of the server. Its texts are escaped.

@@ -11,6 +11,7 @@ import (
 	"conclave/internal/sql/plan"
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/types"
+	"conclave/internal/text/linear"
 )
 
 // EXPLAIN walks the plan and lists the key operations that it would run. Where a key depends on the
@@ -41,6 +42,8 @@ type explainer struct {
 	locks         parse.Locking
 	writesBlindly bool
 	text          strings.Builder
+	// tree is the end of text, if that is a drawing, with its words.
+	tree linear.Alternative
 }
 
 // explainedScan is a scan with its spans, as far as they are known without reading.
@@ -79,6 +82,7 @@ func (x *explainer) end() {
 		x.render()
 	}
 	*x.exec.Answer, x.exec.step = Answer{Text: strings.TrimRight(x.text.String(), "\n"), Tag: "EXPLAIN"}, nil
+	linear.Add(x.exec.Answer, x.tree)
 	if x.exec.Call != nil {
 		x.exec.Columns = PlanColumns
 		for line := range strings.SplitSeq(x.exec.Text, "\n") {

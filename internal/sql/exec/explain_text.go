@@ -42,13 +42,18 @@ func (x *explainer) writeSection(head, text string) {
 	x.writeLines(head, phrase.Wrap(text, textWidth-margin))
 }
 
-// writeLines writes lines with head in the left margin. It omits the middle of a long list.
-func (x *explainer) writeLines(head string, lines []string) {
+// withoutMiddle omits the middle of a long list.
+func withoutMiddle(lines []string) []string {
 	if more := len(lines) - maxLines; more > 1 {
 		const half = maxLines / 2
 		lines = slices.Replace(lines, half, half+more, "... "+phrase.Number(more)+" more ...")
 	}
-	for _, line := range lines {
+	return lines
+}
+
+// writeLines writes lines with head in the left margin.
+func (x *explainer) writeLines(head string, lines []string) {
+	for _, line := range withoutMiddle(lines) {
 		fmt.Fprintf(&x.text, "%-*s%s\n", margin, head, strings.TrimRight(line, " "))
 		head = ""
 	}
@@ -288,21 +293,28 @@ func (x *explainer) writeDiagram(rounds string) {
 	}
 	parts, _ := x.participants()
 	lines := []string{x.exec.Cluster.Home + " coordinates"}
+	sentences := []string{lines[0] + "."}
 	for i, verbs := range actions {
 		if verbs == nil {
 			continue
 		}
 		label := strings.Join(verbs, ", ")
-		line := "├─ " + label + " " + strings.Repeat("─", widest-len(label)) + "─▸ " +
-			x.places([]int{i})[0]
+		place := x.places([]int{i})[0]
+		line := "├─ " + label + " " + strings.Repeat("─", widest-len(label)) + "─▸ " + place
+		sentence := x.exec.Cluster.Home + " to " + place + ": " + label
 		if rounds != "" && slices.Contains(parts, i) {
 			line += "   then " + rounds
+			sentence += "; then " + rounds
 		}
 		lines = append(lines, line)
+		sentences = append(sentences, sentence+".")
 	}
 	if last := len(lines) - 1; last > 0 {
 		lines[last] = strings.Replace(lines[last], "├", "└", 1)
 		x.text.WriteByte('\n')
+		start := x.text.Len()
 		x.writeLines("", lines)
+		x.tree.Drawing = strings.TrimRight(x.text.String()[start:], "\n")
+		x.tree.Words = strings.Join(withoutMiddle(sentences), "\n")
 	}
 }

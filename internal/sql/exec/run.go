@@ -45,6 +45,7 @@ import (
 	"conclave/internal/sql/schema"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/sql/types"
+	"conclave/internal/text/linear"
 	"fmt"
 )
 
@@ -120,7 +121,13 @@ type Answer struct {
 	Warnings []string
 
 	numUpdated int // the rows of Count that ON CONFLICT DO UPDATE has updated
+
+	//lint:ignore U1000 Package linear reaches it through the interface Holder.
+	alternatives
 }
+
+// alternatives holds the words for the tree in the text of EXPLAIN.
+type alternatives = linear.Attachment
 
 // VerbOf is a.Verb for people: it says so if an INSERT has updated rows.
 func VerbOf(a *Answer) string {

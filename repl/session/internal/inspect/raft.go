@@ -29,7 +29,7 @@ func (in *Inspector) Raft(x *stmt.Call, st lang.Raft) *result.Error {
 	}
 	t := x.Table(columns...)
 	now := time.Duration(in.Cluster.Now())
-	var tables []string
+	var tables, sentences []string
 	for _, g := range groups {
 		for _, r := range g.Replicas {
 			var match, votes, timer any
@@ -53,8 +53,9 @@ func (in *Inspector) Raft(x *stmt.Call, st lang.Raft) *result.Error {
 		}
 		table := rafttable.Table{Raft: g, Now: now}
 		tables = append(tables, strings.TrimRight(table.Text(79), "\n"))
+		sentences = append(sentences, table.Sentences())
 	}
-	x.Result.Text = strings.Join(tables, "\n\n")
+	x.Draw(strings.Join(tables, "\n\n"), strings.Join(sentences, "\n\n"))
 	if tables == nil {
 		x.Note("not replicated: CLUSTER REPLICAS 3 RANGES 1 creates a Raft group")
 	}

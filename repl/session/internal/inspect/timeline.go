@@ -36,7 +36,7 @@ func (in *Inspector) Timeline(x *stmt.Call, st lang.Timeline) *result.Error {
 		x.Note("versions and cycles need SET history on")
 	}
 	if st.File == "" {
-		x.Result.Text = t.Text(80)
+		x.Draw(t.Text(80), timeline.Sentences(t))
 		return nil
 	}
 	if err := in.WriteFile(x, userfile.File{Path: st.File, Data: []byte(render(t))}); err != nil {

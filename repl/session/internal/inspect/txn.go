@@ -8,9 +8,11 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/explain/sequence"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
 	"conclave/internal/osfile/userfile"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/repl/explain"
@@ -145,9 +147,10 @@ func (in *Inspector) Diagram(x *stmt.Call, st lang.Diagram) *result.Error {
 		return err
 	}
 	x.Result.Subject = phrase.Txn(id)
-	d := diagram.OfNamed(in.Cluster.Trace(0), in.Cluster.NodeNames(), id, in.TxnNames.Short)
+	trace := in.Cluster.Trace(0)
+	d := diagram.OfNamed(trace, in.Cluster.NodeNames(), id, in.TxnNames.Short)
 	if st.File == "" {
-		x.Result.Text = d.Text(80)
+		x.Draw(d.Text(80), linear.Apply(linear.OfDiagram(d), sequence.Alternatives(trace, id, in.TxnNames.Short)))
 		return nil
 	}
 	format := strings.TrimPrefix(strings.ToLower(filepath.Ext(st.File)), ".")

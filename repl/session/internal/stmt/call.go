@@ -8,6 +8,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/sessionapi/txnname"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 	"conclave/repl/result"
 	"conclave/repl/saga"
@@ -103,4 +104,10 @@ func (c *Client) TxnName() string {
 		return ""
 	}
 	return phrase.Txn(c.Txn.ID())
+}
+
+// Draw makes a picture the text of the result. words takes its place in linear text.
+func (c *Call) Draw(drawing, words string) {
+	c.Result.Text = drawing
+	linear.Add(&c.Result, linear.Alternative{Drawing: drawing, Words: words})
 }

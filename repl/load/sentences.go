@@ -1,0 +1,51 @@
+package load
+
+import (
+	"fmt"
+	"math"
+	"strings"
+
+	"conclave/internal/text/linear"
+	"conclave/internal/text/phrase"
+)
+
+func init() { linear.OfLoad = func(r any) string { return r.(*Report).sentences() } }
+
+// sentences returns what Text draws as linear text: a line for each interval, preceded by its marks, and then the
+// summary.
+func (r *Report) sentences() string {
+	lines := []string{linear.Sentence(r.Title() + "; " + r.Setting)}
+	marks, intervals := r.Marks, r.Intervals()
+	for i, f := range intervals {
+		for len(marks) > 0 && (marks[0].At < f.To || i == len(intervals)-1) {
+			lines = append(lines, linear.Sentence("At "+phrase.Duration(marks[0].At)+": "+marks[0].What))
+			marks = marks[1:]
+		}
+		lines = append(lines, f.sentence())
+	}
+	var totals []string
+	for _, c := range r.cells() {
+		if c.value != noFigure {
+			totals = append(totals, c.name+" "+c.value)
+		}
+	}
+	return strings.Join(append(lines, "In total: "+strings.Join(totals, "; ")+".", r.remarks()), "\n")
+}
+
+// sentence words the figures that the chart has a panel for. It omits those that are zero, except for the commits.
+func (f *Figures) sentence() string {
+	parts := []string{"no commits"}
+	if f.Committed > 0 {
+		parts = []string{
+			formatCount(math.Round(f.perSecond(f.Committed))) + " commits per second",
+			"p99 latency " + phrase.Duration(f.Percentile(99)),
+		}
+	}
+	if n := f.numFailed(); n > 0 {
+		parts = append(parts, phrase.Count(n, "failed attempt"))
+	}
+	if f.Blocked > 0 {
+		parts = append(parts, phrase.Count(f.Blocked, "blocked client"))
+	}
+	return fmt.Sprintf("From %s to %s: %s.", shortDuration(f.From), shortDuration(f.To), strings.Join(parts, ", "))
+}
