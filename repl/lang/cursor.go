@@ -371,6 +371,8 @@ func (c *cursor) hint(t *token) string {
 		return ": CLUSTER NODES " + clipNum(t.text) + " sets the number of nodes"
 	case t.kind == kWord && toASCII(t.text) != t.text:
 		return ": in ASCII that is " + toASCII(t.text)
+	case t.kind == kWord && foldIn(t.text, collectionCommands) && foldIn("PUT", c.keywords()):
+		return ": " + noCollections
 	case t.kind == kWord:
 		if near := Nearest(t.text, c.keywords()); near != "" {
 			c.suggest(t, near)

@@ -81,6 +81,7 @@ func init() { // avoids an initialization cycle through the read functions
 		{spellings: "EXPIRE|SETEX|TTL", replacement: "AFTER",
 			advice: "keys do not expire, but AFTER 10s DELETE key removes one later, and SAGA name " +
 				"TIMEOUT 10s undoes a write even after a crash"},
+		{spellings: strings.Join(collectionCommands, "|"), advice: noCollections},
 		{spellings: `EXIT|BYE|\q|.quit|:q`, replacement: "QUIT", where: atPrompt},
 		{spellings: `?|\?|\h|.help`, replacement: "HELP"},
 	}

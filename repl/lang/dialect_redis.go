@@ -5,6 +5,17 @@ import (
 	"strings"
 )
 
+// collectionCommands are the common commands of Redis for hashes, lists, sets and sorted sets. Some are
+// one letter away from a statement that does something else: HDEL m title is not DEL m title.
+var collectionCommands = strings.Fields(`
+	HSET HSETNX HMSET HGET HMGET HGETALL HDEL HEXISTS HINCRBY HKEYS HVALS HLEN HSCAN
+	LPUSH RPUSH LPOP RPOP LRANGE LINDEX LSET LREM LLEN
+	SADD SREM SPOP SMEMBERS SISMEMBER SCARD
+	ZADD ZREM ZRANGE ZREVRANGE ZSCORE ZRANK ZINCRBY ZCARD ZSCAN`)
+
+// noCollections is the advice for collectionCommands.
+const noCollections = "a value is plain text, not a hash, a list or a set"
+
 // incrReader returns a parser for INCRBY, DECR or DECRBY. hasAmount is true if a number follows the
 // key.
 func incrReader(sign int64, hasAmount bool) func(c *cursor) Stmt {

@@ -78,3 +78,15 @@ func TestDialectCompletion(t *testing.T) {
 		}
 	}
 }
+
+func TestCollectionCommandsGetNoFix(t *testing.T) {
+	for _, command := range collectionCommands {
+		for _, form := range []string{"%s", "%s m title", `%s m {"a":1}`, "AFTER 1s %s m t", "DO %s m t"} {
+			typed := strings.Replace(form, "%s", strings.ToLower(command), 1)
+			_, errs := ParseFile("f", []byte(typed))
+			if len(errs) != 1 || errs[0].Meant != "" || !strings.Contains(errs[0].Message, "a value is plain text") {
+				t.Errorf("%s: %v", typed, errs)
+			}
+		}
+	}
+}
