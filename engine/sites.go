@@ -56,6 +56,18 @@ func (hooks) Serial(c *Cluster, txn uint64) uint64 {
 	return uint64(clientsOf(c).History.Reserved.Serial(base.TxnID(txn)))
 }
 
+// TxnSpan returns the IDs of the first and the latest transaction that have begun, or zeros if none has.
+// The writer of the sites' initial values does not count.
+func (hooks) TxnSpan(c *Cluster) (first, latest uint64) {
+	defer lock(c).Unlock()
+	reserved := clientsOf(c).History.Reserved
+	firstSerial, latestSerial := base.TxnID(len(reserved)+1), clientsOf(c).LastTxnID()
+	if latestSerial < firstSerial {
+		return 0, 0
+	}
+	return uint64(reserved.ID(firstSerial)), uint64(reserved.ID(latestSerial))
+}
+
 // SetNoVote makes a node refuse its next commit request, or cancels that (rule P6 in protocol.md).
 func (hooks) SetNoVote(c *Cluster, node string, armed bool) error {
 	defer lock(c).Unlock()

@@ -404,6 +404,9 @@ func handleSetTransaction(s *Sessions, call *callState, st lang.SetTransaction) 
 		if err = t.SetIsolation(settings.EngineIsolation(st.Isolation)); err == nil {
 			c.conn.Txn.Options.Isolation = settings.EngineIsolation(st.Isolation)
 			call.Tell(txnname.Sprintf(&call.Result, "%s has isolation level %s", c.TxnID(), st.Isolation))
+			if o := &c.conn.Txn.Options; o.Locking && o.AsOf == 0 {
+				call.Tell("mode locking reads the latest values, not a snapshot")
+			}
 		}
 	}
 	if err == nil && st.ReadOnly {

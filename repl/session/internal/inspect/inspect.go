@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/sessionapi/txnname"
@@ -31,21 +32,37 @@ type Inspector struct {
 	Cancelled func() bool             // reports whether the user has interrupted the statement
 	WriteFile func(*stmt.Call, userfile.File) *result.Error
 	TxnNames  txnname.Namer
-	LatestTxn uint64 // the latest transaction that a session has begun, or 0
+	// LatestTxn is the latest transaction that a session has begun, or 0. It is used only if Cluster is nil.
+	LatestTxn uint64
 }
 
-// StatusOf returns the status of a transaction. If that does not exist, the error names the latest one,
-// because the IDs need not start at T1.
+// StatusOf returns the status of a transaction. If that does not exist, the error names some that do.
 func (in *Inspector) StatusOf(txn uint64) (engine.StatusView, *result.Error) {
 	status, cause := in.Store.Status(txn)
 	if cause == nil {
 		return status, nil
 	}
 	err := errs.From(cause)
-	if err.Code == errcode.NoSuchTxn && in.LatestTxn != 0 {
-		err.Advise("The latest transaction is %s.", phrase.TxnOf(phrase.Txn(in.LatestTxn), in.TxnNames(in.LatestTxn).Session))
+	if err.Code == errcode.NoSuchTxn {
+		in.adviseOfTxns(err)
 	}
 	return status, err
+}
+
+// adviseOfTxns names the latest transaction, and also the first if the IDs do not start at T1.
+func (in *Inspector) adviseOfTxns(err *result.Error) {
+	first, latest := uint64(1), in.LatestTxn
+	if in.Cluster != nil {
+		first, latest = enginehook.Engine.TxnSpan(in.Cluster)
+	}
+	name := func(txn uint64) string { return phrase.TxnOf(phrase.Txn(txn), in.TxnNames(txn).Session) }
+	switch {
+	case latest == 0:
+	case first == 1 || first == latest:
+		err.Advise("The latest transaction is %s.", name(latest))
+	default:
+		err.Advise("The first transaction is %s, and the latest is %s.", name(first), name(latest))
+	}
 }
 
 // DeadNodes returns the nodes that are not up, in order.
