@@ -8,6 +8,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sessionapi/txnname"
+	"conclave/internal/text/csvfile"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/retry"
 	"conclave/repl/lang"
@@ -119,11 +120,11 @@ func (s *Sessions) readImport(call *callState, st lang.Import) *journal.Import {
 		return got
 	}
 	table, parseErr := sheet.Read(src, sheet.Options{
-		Prefix: st.Prefix, Header: string(st.Header), Separator: st.Separator,
+		Prefix: st.Prefix, Header: string(st.Header), Separator: separatorOf(st, src),
 		Encoding: st.Encoding,
 	})
 	if parseErr != nil {
-		got.Err = importError(st, parseErr)
+		got.Err = importError(st, src, parseErr)
 		return got
 	}
 	got.Table = table
@@ -140,9 +141,32 @@ func (s *Sessions) readImport(call *callState, st lang.Import) *journal.Import {
 	return got
 }
 
-func importError(st lang.Import, parseErr *sheet.Error) *Error {
-	return errs.New(errcode.Syntax, "%s: %s", fileLine(st.File, parseErr.Line), parseErr.What).
-		Advise("%s Nothing is imported.", parseErr.Fix)
+// separatorOf returns the separator that an IMPORT or the name of its file selects, or "".
+func separatorOf(st lang.Import, src []byte) string {
+	if st.Separator != "" {
+		return st.Separator
+	}
+	return csvfile.SeparatorFor(st.File, src, st.Encoding)
+}
+
+// jqExample writes a key and a value for each member of an object, each element of an array, or each
+// of several JSON lines.
+const jqExample = `jq -rs 'if .[1] then . else .[0] end | to_entries[] | [.key, (.value|tostring)] | @csv' in.json >out.csv`
+
+// importError returns the error for a file that could not be read.
+func importError(st lang.Import, src []byte, parseErr *sheet.Error) *Error {
+	const convert = "IMPORT out.csv HEADER OFF loads what this command makes of it:"
+	at := fileLine(st.File, parseErr.Line)
+	mayBeJSON, isJSON := csvfile.DetectJSON(src, st.Encoding)
+	switch {
+	case isJSON:
+		return errs.New(errcode.Syntax, "%s: this looks like JSON, not CSV. Nothing is imported. %s",
+			st.File, convert).Advise("%s", jqExample)
+	case mayBeJSON:
+		return errs.New(errcode.Syntax, "%s: %s %s Nothing is imported. The start of the file looks like JSON. "+
+			"If it is JSON, %s", at, parseErr.What, parseErr.Fix, convert).Advise("%s", jqExample)
+	}
+	return errs.New(errcode.Syntax, "%s: %s", at, parseErr.What).Advise("%s Nothing is imported.", parseErr.Fix)
 }
 
 // fileLine returns "file:line", or only file if line is 0.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/text/csvfile"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/journal"
 )
@@ -93,7 +94,11 @@ func (w *scriptWriter) detachData(st lang.Statement) lang.Statement {
 		return st
 	}
 	sum := sha256.Sum256([]byte(node.Data))
-	node.File = fmt.Sprintf("import-%x.csv", sum[:8])
+	extension := "csv"
+	if csvfile.IsTSV(node.File) { // the name can decide the separator
+		extension = "tsv"
+	}
+	node.File = fmt.Sprintf("import-%x.%s", sum[:8], extension)
 	w.attachments = append(w.attachments, attachment{node.File, node.Data})
 	node.HasData, node.Data = false, ""
 	st.Node = node

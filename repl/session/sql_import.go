@@ -38,12 +38,12 @@ func tableName(catalog *sql.Catalog, c *client, name string) string {
 func readGrid(got *journal.Import, st lang.Import, src []byte) {
 	var parseErr *sheet.Error
 	got.Grid, parseErr = sheet.ReadGrid(src,
-		sheet.Options{Separator: st.Separator, Encoding: st.Encoding})
+		sheet.Options{Separator: separatorOf(st, src), Encoding: st.Encoding})
 	switch {
 	case st.Prefix != "":
 		got.Err = errs.New(errcode.Syntax, "a table's keys start with its name.").Advise("Leave out PREFIX.")
 	case parseErr != nil:
-		got.Err = importError(st, parseErr)
+		got.Err = importError(st, src, parseErr)
 	}
 }
 

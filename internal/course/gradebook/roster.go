@@ -79,7 +79,7 @@ func (r *Roster) read() error {
 	if utf8.Valid(src) {
 		encoding = "" // it is meant for the archive
 	}
-	file, problem := csvfile.Read(src, "", encoding)
+	file, problem := csvfile.Read(src, csvfile.SeparatorFor(r.options.Roster, src, encoding), encoding)
 	switch {
 	case problem != nil:
 		return fmt.Errorf("line %d: %s %s", max(problem.Line, 1), problem.What, importAdvice.Replace(problem.Fix))

@@ -101,7 +101,8 @@ func (f *File) rawFields(text string) (fields []string, length int) {
 	for i, r := range text {
 		switch {
 		case r == '"':
-			isQuoted = !isQuoted
+			isData := f.Separator == tab && text[start] != '"' // see parseWith
+			isQuoted = !isQuoted && !isData
 		case isQuoted:
 		case r == '\r' || r == '\n':
 			return append(fields, text[start:i]), i
@@ -125,7 +126,7 @@ func (f *File) formatField(value string, wasQuoted bool) string {
 		return r
 	}, value)
 	if wasQuoted || strings.ContainsAny(value, "\" \r\n"+f.Separator) {
-		return `"` + strings.ReplaceAll(value, `"`, `""`) + `"`
+		return quote(value)
 	}
 	return value
 }
