@@ -5,9 +5,11 @@ import (
 	"path/filepath"
 
 	"conclave/internal/course/quiz"
+	"conclave/internal/course/syllabus"
 	"conclave/internal/course/webpage"
 	"conclave/internal/sessionapi/input"
 	"conclave/internal/text/kvtext"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
@@ -47,6 +49,7 @@ func (r *runner) withProgress(res *session.Result) *session.Result {
 	}
 	marked := *res
 	marked.Text = quiz.OpenProgress(r.opts.LookupEnv).List(lesson.Course(r.opts.Lessons), st.Name)
+	linear.Add(&marked, linear.Alternative{Drawing: syllabus.FinishedMark, Words: "finished: "})
 	return &marked
 }
 

@@ -62,6 +62,7 @@ type runner struct {
 	tty           *terminal.Terminal     // nil unless the run is interactive
 	screen        *output                // the terminal of tty; it is out unless that is redirected
 	lastLesson    string                 // see Screen.Lesson
+	progressLine  *progress.Line         // of the statement that is running, or nil
 	openDashboard bool                   // a DASHBOARD statement has just run
 	inDashboard   atomic.Bool            // the dashboard owns the screen
 	restore       atomic.Pointer[func()] // restores the screen on a fatal signal
@@ -155,7 +156,13 @@ func (r *runner) beforeSourced(rest []lang.Statement, isLesson bool) {
 func (r *runner) progress(line string) {
 	if !r.inDashboard.Load() && r.out.isTerminal && r.text != nil {
 		r.out.flush()
-		progress.New(r.opts.Stdout).Show(line)
+		if r.progressLine == nil {
+			r.progressLine = progress.New(r.opts.Stdout)
+		}
+		r.progressLine.Show(line)
+		if line == "" {
+			r.progressLine = nil
+		}
 	}
 }
 

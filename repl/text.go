@@ -32,6 +32,8 @@ type Text struct {
 	tight  bool       // separate table columns by one space instead of two
 
 	linearMode
+	// captionHeading is the caption that may head a table of captions. It is kept only in linear mode.
+	captionHeading []captionCell
 }
 
 const (
@@ -94,6 +96,9 @@ func (t *Text) appendSuccess(dst []byte, r *session.Result) []byte {
 	notes := t.notesFor(r)
 	switch stmt := r.Stmt.(type) {
 	case lang.Say:
+		if t.isLinear() {
+			return t.appendCaption(dst, t.wordCaption(stmt.Text), notes)
+		}
 		return t.appendCaption(dst, stmt.Text, notes)
 	case lang.Ask:
 		return t.appendQuestion(dst, stmt, notes)

@@ -2,6 +2,7 @@ package repl
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"conclave/internal/engineapi/anomalyname"
@@ -58,6 +59,12 @@ func AnomalyText(a *result.Anomaly, summary string) string {
 func (t *Text) appendAnomalies(dst []byte, r *session.Result) []byte {
 	head := label{red, r.Error.Code}
 	for i, a := range anomaly.CausesFirst(r.Anomalies, func(a result.Anomaly) string { return a.Name }) {
+		if t.isLinear() {
+			a.Cycle = slices.Clone(a.Cycle)
+			for k, edge := range a.Cycle {
+				a.Cycle[k] = edgeAsWords(edge) + ":"
+			}
+		}
 		width := max(t.width()-sentenceColumn, 20)
 		for k, line := range anomalyLines(&a, anomaly.Lookup(a.Name).SummaryAfter(textbookName(&a)), width) {
 			if i+k > 0 {

@@ -4,7 +4,9 @@ import (
 	"strings"
 
 	"conclave/internal/sessionapi/celltext"
+	"conclave/internal/text/lazy"
 	"conclave/internal/text/linear"
+	"conclave/internal/text/phrase"
 	"conclave/repl/result"
 	"conclave/repl/session"
 )
@@ -47,4 +49,48 @@ func appendPairsAsSentences(dst []byte, pairs []result.Pair) []byte {
 		dst = append(dst, "key "+quoteData(p.Key)+"; value "+quoteData(p.Value)+".\n"...)
 	}
 	return dst
+}
+
+// edgeAsWords words an edge of an anomaly, which has the released form "T3 -rw y-> T4": "T3 to T4, rw y".
+func edgeAsWords(edge string) string {
+	from, rest, _ := strings.Cut(edge, " -")
+	end := strings.LastIndex(rest, "-> ")
+	if end < 0 {
+		return edge
+	}
+	return from + " to " + rest[end+len("-> "):] + ", " + rest[:end]
+}
+
+// captionCell is a part of a caption that two or more spaces set apart.
+type captionCell struct {
+	column int
+	text   string
+}
+
+var captionCellPattern = lazy.Regexp(`[^ ]+( [^ ]+)*`)
+
+// wordCaption returns the text of a SAY, as a sentence if it is a row of a table. A script has no statement for a
+// table, so its author aligns captions:
+//
+//	            two-phase  saga
+//	Bob waited  30s        0s      Bob waited: two-phase 30s; saga 0s.
+//
+// A caption is a row if it has a title and two or more cells, each of which starts below a cell of the heading.
+// The heading is the latest caption that was not a row.
+func (t *Text) wordCaption(text string) string {
+	var cells []captionCell
+	for _, span := range captionCellPattern().FindAllStringIndex(text, -1) {
+		cells = append(cells, captionCell{phrase.Width(text[:span[0]]), text[span[0]:span[1]]})
+	}
+	var parts []string
+	for _, heading := range t.captionHeading {
+		if next := len(parts) + 1; next < len(cells) && cells[next].column == heading.column {
+			parts = append(parts, heading.text+" "+cells[next].text)
+		}
+	}
+	if len(parts) < 2 || len(parts) < len(cells)-1 {
+		t.captionHeading = cells
+		return text
+	}
+	return cells[0].text + ": " + linear.Sentence(strings.Join(parts, "; "))
 }

@@ -19,7 +19,7 @@ func Scripts() *Command {
 	return &Command{
 		Help: `conclave: a whole transactional cluster in one process. At its prompt, try HELP.
   conclave [NAME ... | < FILE]  open the prompt, or run .kv files or lessons`,
-		Tail: `Environment: CONCLAVE_HISTORY (a file, or empty), CONCLAVE_EDITOR_MODE, NO_COLOR
+		Tail: `Environment: CONCLAVE_ACCESSIBLE CONCLAVE_HISTORY CONCLAVE_EDITOR_MODE NO_COLOR
 Exit code: 0 ok, 1 failure, 2 bad usage or script, 130 Ctrl-C, 141 closed pipe`,
 		Cluster: true,
 		Data:    true,

@@ -113,8 +113,8 @@ func (n *narrator) describe(item *Item) string {
 // describeMessage words a message with its sender, its receiver and its fate.
 func (n *narrator) describeMessage(item *Item) string {
 	from, to, label := n.Columns[item.From].Name, n.Columns[item.To].Name, item.Labels[0]
-	if sequence.HasPath(item.Type) {
-		label = strings.ReplaceAll(label, sequence.PathArrow, " to ")
+	if sequence.HasPath(item.Type) { // as in "PROBE T1 waits for T2"
+		label = linear.WaitChain(strings.Split(label, sequence.PathArrow))
 	}
 	if item.Kind == LocalResult {
 		return "The client gets a result that no node has sent: " + label

@@ -19,6 +19,7 @@ var helpPages []page
 // prosePages are the pages that do not merely list other topics.
 var prosePages = []string{
 	"LINES", "PASTE", "SCRIPTS", "OVERWRITING", "SQL", "PLACEMENT", "DIALECTS", "KEYBOARD", "RECORDING",
+	"ACCESSIBILITY",
 }
 
 func init() { // avoids an initialization cycle: helpIndex lists the pages
@@ -40,6 +41,7 @@ func init() { // avoids an initialization cycle: helpIndex lists the pages
 		{"SYNONYMS", helpSynonyms},
 		{"DIALECTS", helpDialects},
 		{"KEYBOARD", helpFile("keyboard")},
+		{"ACCESSIBILITY", helpFile("accessibility")},
 		{"RECORDING", helpFile("recording")},
 	}
 	for i := range outputPages {

@@ -13,7 +13,9 @@
 //	running    a statement is running: Ctrl-C sends SIGINT, and other input waits without echo
 //
 // Close restores the original mode, and so does Ctrl-Z while the process is stopped. With TERM=dumb
-// the terminal stays in canonical mode, edits lines itself, and receives no control sequences.
+// the terminal stays in canonical mode, edits lines itself, and receives no control sequences. So it
+// does with CONCLAVE_ACCESSIBLE, because a screen reader would speak the whole line after each key.
+// Only the dashboard then leaves that mode.
 // The modes are termios settings on Unix, console modes on Windows, and a flag in a browser.
 //
 // # Keys

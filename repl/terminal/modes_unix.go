@@ -19,7 +19,7 @@ import (
 // lost.
 type modes struct {
 	f     *os.File
-	plain bool // TERM=dumb: the terminal stays in canonical mode
+	plain bool // the terminal stays in canonical mode, except for a full-screen program
 
 	suspended atomic.Bool // suspend stopped the process
 
@@ -55,7 +55,7 @@ func (ms *modes) current() mode {
 
 // apply switches to mode m without discarding pending input (TCSETS, not TCSETSF).
 func (ms *modes) apply(m mode) {
-	if ms.plain {
+	if ms.plain && m == modeOriginal && ms.mode == modeOriginal {
 		return
 	}
 	if (m == modeOriginal) != (ms.mode == modeOriginal) {

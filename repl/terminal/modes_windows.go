@@ -35,7 +35,7 @@ func (ms *modes) handle() windows.Handle { return windows.Handle(ms.in.Fd()) }
 func (ms *modes) set(m mode) {
 	ms.mu.Lock()
 	defer ms.mu.Unlock()
-	if ms.plain || ms.mode == m {
+	if ms.mode == m {
 		return
 	}
 	if m == modeOriginal || ms.mode == modeOriginal { // the terminal is released or taken
@@ -61,12 +61,7 @@ func (ms *modes) current() mode {
 	return ms.mode
 }
 
-func (ms *modes) input() io.Reader {
-	if ms.plain {
-		return ms.in
-	}
-	return ms
-}
+func (ms *modes) input() io.Reader { return ms }
 
 // maxEvents is the number of input records that are read at a time.
 const maxEvents = 4096
@@ -74,6 +69,9 @@ const maxEvents = 4096
 // Read reads input records, because os.File reports the end of the file after Ctrl-Z, and when
 // Ctrl-C interrupts a read.
 func (ms *modes) Read(p []byte) (int, error) {
+	if ms.plain && ms.current() == modeOriginal { // the console edits the line
+		return ms.in.Read(p)
+	}
 	ms.mu.Lock()
 	defer ms.mu.Unlock()
 	for ms.unread.Len() == 0 {

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 
 	"github.com/charmbracelet/x/term"
+
+	"conclave/internal/text/linear"
 )
 
 // Terminal is an interactive terminal.
@@ -30,7 +32,7 @@ type Completer func(before string, widest int) (typed string, words []string, af
 
 // Open returns a Terminal without changing its mode. Nothing else may read from in afterwards.
 func Open(in, out *os.File, lookup func(string) (string, bool)) (*Terminal, error) {
-	modes, err := openModes(in, out, IsPlain(lookup))
+	modes, err := openModes(in, out, IsPlain(lookup) || linear.IsRequested(lookup))
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +110,9 @@ func (t *Terminal) More(left string) bool {
 // replaced by the key that continues.
 func (t *Terminal) promptForKey(format string) string {
 	previous := t.current()
-	t.set(modeRunning)
+	if !t.plain {
+		t.set(modeRunning)
+	}
 	hint, key, after := "\r"+fmt.Sprintf(format, "space"), t.keys.waitForKey, "\r\x1b[K"
 	if t.plain {
 		hint, key, after = fmt.Sprintf(format, "Enter"), t.keys.waitForEnter, ""

@@ -112,6 +112,9 @@ func (l *listing) titles(heading string, lessons []lesson.Lesson) {
 	}
 }
 
+// FinishedMark precedes the number of a finished lesson in a list.
+const FinishedMark = "✓"
+
 // mark counts a lesson, and returns its mark if it is finished.
 func (l *listing) mark(each lesson.Lesson) string {
 	l.total++
@@ -119,5 +122,5 @@ func (l *listing) mark(each lesson.Lesson) string {
 		return ""
 	}
 	l.marks++
-	return "✓"
+	return FinishedMark
 }

@@ -44,7 +44,8 @@ func (t *Table) describeLog(r *view.RaftReplica) (sentences []string) {
 	first := max(r.FirstIndex, last-min(last, maxWordedEntries)+1)
 	switch {
 	case r.Snapshot > 1 && r.Snapshot == first:
-		sentences = append(sentences, fmt.Sprintf("Snapshot up to entry %d, term %d.", first, r.Log[0].Term))
+		term := r.Log[first-r.FirstIndex].Term
+		sentences = append(sentences, fmt.Sprintf("Snapshot up to entry %d, term %d.", first, term))
 		first++
 	case first > 1:
 		sentences = append(sentences, fmt.Sprintf("Commit index %d; the entries before %d are not listed.", r.Commit, first))

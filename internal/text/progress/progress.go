@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/x/term"
 
 	"conclave/internal/text/kvtext"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 )
 
@@ -26,9 +27,14 @@ type Line struct {
 	loggedAt   time.Time
 }
 
-// New returns a line that is shown only if out is a terminal.
+// New returns a line that is shown only if out is a terminal. For a screen reader the line is not overwritten,
+// but printed anew every few seconds.
 func New(out *os.File) *Line {
-	return &Line{out: out, isTerminal: term.IsTerminal(out.Fd())}
+	isTerminal := term.IsTerminal(out.Fd())
+	if isTerminal && linear.IsRequested(os.LookupEnv) {
+		return &Line{out: out, isLogged: true, loggedAt: time.Now()}
+	}
+	return &Line{out: out, isTerminal: isTerminal}
 }
 
 // NewLogged is like New, but a file or pipe gets a new line every few seconds, as a CI log needs.
