@@ -61,8 +61,10 @@ type runningStatement struct {
 	step database.Step
 
 	hasShownWait bool
-	hasFailed    bool
-	pairs        []engine.Pair // those of its result
+	// shownBlockers is the latest result of describeBlockers that the user has seen, or "".
+	shownBlockers string
+	hasFailed     bool
+	pairs         []engine.Pair // those of its result
 }
 
 // lostTxn is a transaction that the server has ended. The cause can follow "because".

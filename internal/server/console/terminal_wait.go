@@ -18,7 +18,7 @@ import (
 
 const (
 	// recheckInterval is how often a wait that is not worth a line is examined again. A COMMIT that waits for a
-	// sync may next stop at a breakpoint, which produces no result.
+	// sync may next stop at a breakpoint, which produces no result. Neither does a lock that passes to another waiter.
 	recheckInterval = 100 * time.Millisecond
 	// decisionGrace is how long Ctrl-C waits for the result of a commit that it can no longer cancel.
 	decisionGrace = time.Second
@@ -35,32 +35,63 @@ func (t *terminal) receive(r *session.Result) {
 	case r.WaitsFor.Reason != view.WaitSync && !t.running.hasShownWait:
 		t.running.hasShownWait = true
 		t.host.NoteWait(r.WaitsFor)
-		t.output.show(t, withSteppingNote(t.withOwners(*r)))
+		t.showWait(t.withPauseNote(*r), t.describeBlockers(r))
 	}
 }
 
-// withOwners makes the wait for a lock name the client of each transaction that blocks it. At the local prompt, the
-// user has seen which session began a transaction.
-func (t *terminal) withOwners(r session.Result) session.Result {
+// showWait shows a wait. blockers is its result of describeBlockers.
+func (t *terminal) showWait(r session.Result, blockers string) {
+	t.running.shownBlockers = blockers
+	if blockers != "" {
+		r.Told = []string{blockers}
+	}
+	t.output.show(t, r)
+}
+
+// maybeShowNewBlockers shows the wait of the running statement again if other transactions block it now.
+func (t *terminal) maybeShowNewBlockers() {
+	r := t.wait()
+	if r == nil {
+		return
+	}
+	if blockers := t.describeBlockers(r); blockers != "" && blockers != t.running.shownBlockers {
+		// The first line has had these.
+		r.Notes = nil
+		r.Warnings = nil
+		t.showWait(*r, blockers)
+	}
+}
+
+// describeBlockers words the wait for a lock, with the client of each transaction that blocks it. At the local prompt,
+// the user has seen which session began a transaction. It returns "" for any other wait.
+func (t *terminal) describeBlockers(r *session.Result) string {
 	on := r.WaitsFor
 	if on.Reason != view.WaitLock || on.Txn == 0 {
-		return r
+		return ""
 	}
 	waiter, _ := phrase.ParseTxn(r.Txn)
 	request := waitfor.Find(enginehook.Engine.WaitsOf(t.session.Cluster(), waiter), r.Txn, on.Key)
+	if request == nil && t.running.shownBlockers != "" {
+		// The request has left the queue, so on.Txn may have released the lock.
+		return ""
+	}
 	if request == nil {
 		request = &engine.WaitView{Key: on.Key, Holders: []view.Holder{{Txn: on.Txn}}}
 	}
 	withOwner := func(txn uint64) string { return phrase.TxnOf(phrase.Txn(txn), t.session.Owner(txn)) }
-	r.Told = []string{waitfor.Describe(request, withOwner)}
-	return r
+	return waitfor.Describe(request, withOwner)
 }
 
-// withSteppingNote tells a terminal that waits for STEP or RUN where those can be entered.
-func withSteppingNote(r session.Result) session.Result {
-	if reason := r.WaitsFor.Reason; reason == view.WaitStep || reason == view.WaitBreakpoint {
-		r.Notes = append(slices.Clip(r.Notes), "this terminal is blocked: use another one, or the dashboard")
+// withPauseNote tells a terminal that waits for STEP or RUN why it does, and who can enter those.
+func (t *terminal) withPauseNote(r session.Result) session.Result {
+	if reason := r.WaitsFor.Reason; reason != view.WaitStep && reason != view.WaitBreakpoint {
+		return r
 	}
+	note := "the cluster is paused: this goes on when admin resumes it"
+	if t.mayType("RUN") {
+		note = "the cluster is paused, and this terminal is blocked: use another one, or the dashboard"
+	}
+	r.Notes = append(slices.Clip(r.Notes), note)
 	return r
 }
 
@@ -91,7 +122,9 @@ func (t *terminal) await() {
 // awaitNews blocks once, and reacts to a cancel request or a disconnect.
 func (t *terminal) awaitNews() {
 	limit := recheckInterval
-	if t.running.hasShownWait {
+	// A pipe gets one line for a wait, so that its output does not depend on the timing of other clients.
+	isWatched := t.output.isTyped && t.output.display.Width > 0
+	if t.running.hasShownWait && !isWatched {
 		limit = 0
 	}
 	reason := t.host.Block(true, limit)
@@ -102,6 +135,8 @@ func (t *terminal) awaitNews() {
 	case reason != nil:
 		t.wasCancelled = true
 		t.interrupt()
+	case t.running.hasShownWait && isWatched:
+		t.maybeShowNewBlockers()
 	default:
 		t.session.Settle()
 		if wait := t.wait(); wait != nil {
