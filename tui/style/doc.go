@@ -12,9 +12,10 @@
 // colour, and are for the one or two things that must be visible from across a lecture hall.
 //
 // The terminal's background is never set, and most text uses the terminal's default foreground, so
-// it is readable on any background. With 16 colours, the user's palette applies. From New, the
-// plain theme, and any theme with the profile NoColour, emit no escape sequences at all. The dashboard
-// adds bold, faint and reverse video to those, unless it is started with --color never.
+// it is readable on any background. With 16 colours, the user's palette applies, and bands are not
+// bold. From New, the plain theme, and any theme with the profile NoColour, emit no escape
+// sequences at all. The dashboard adds bold, faint and reverse video to those, unless it is started
+// with --color never.
 //
 // The large theme is for projectors. It uses bold text and no faint text, and the screen omits
 // the results of earlier steps.

@@ -106,7 +106,7 @@ func (hooks) NewWithAttributes(name string, profile Profile, isLight bool) *Styl
 	t.styles[Good] = t.styles[strongGood]
 	r := Sixteen.renderer()
 	for i, s := range t.styles {
-		s = withoutColour(s)
+		s = t.withoutColour(s)
 		st.open[i] = openingOf(s.Renderer(r))
 		st.hasGround[i] = s.GetReverse()
 	}
@@ -129,7 +129,7 @@ func newStyles(name string, profile Profile, isLight bool) *Styles {
 	st := &Styles{Name: name, Large: name == "large", Paper: colourOf(t.background)}
 	for i, s := range t.styles {
 		st.looks[i] = lookOf(s)
-		st.open[i] = openingOf(resolveForeground(s, profile).Renderer(r))
+		st.open[i] = openingOf(t.resolve(s, profile).Renderer(r))
 		st.hasGround[i] = st.open[i] != "" && st.looks[i].Back.Hex != ""
 	}
 	copy(st.Look[:], st.looks[:])

@@ -85,7 +85,7 @@ func TestEscapeSequences(t *testing.T) {
 		{"dark", True, Text, ""},
 		{"light", Sixteen, Speech, "\x1b[1m"},
 		{"large", Many, Dim, ""},
-		{"dark", Sixteen, BandDoubt, "\x1b[1;30;43m"},
+		{"dark", Sixteen, BandDoubt, "\x1b[30;43m"},
 		{"dark", NoColour, Bad, ""},
 		{"plain", True, Bad, ""},
 		{"no such theme", True, Good, "\x1b[38;2;121;214;160m"},
@@ -140,7 +140,7 @@ func TestStylesKeepTheirMeaningAtEveryDepth(t *testing.T) {
 							name, profile, i, st.Open(i), rule)
 					}
 				}
-				isGrey := i == Line || (i == Dim && name != "large")
+				isGrey := (i == Line || i == Dim) && name != "large"
 				isFaint := hasColour && profile == Sixteen && isGrey
 				hasOwnColour := hasColour && i >= Good && i != Speech && i != strongGood
 				check("only bands have a background", st.Ground(i) == (hasColour && isBand(i)))

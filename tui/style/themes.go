@@ -4,12 +4,18 @@ import (
 	"strconv"
 
 	"github.com/charmbracelet/lipgloss"
+	"github.com/muesli/termenv"
 )
 
 // theme is a lipgloss style for each Ink.
 type theme struct {
 	background lipgloss.CompleteColor // only for SVG export
 	styles     [numInks]lipgloss.Style
+
+	// avoidsFaint means that a grey becomes the default foreground where it would become faint text.
+	avoidsFaint bool
+	// isLight means that the theme is for a light background.
+	isLight bool
 }
 
 // themes maps names to themes. Every style except Line, which is not used for words, has a contrast
@@ -42,39 +48,49 @@ func band(background, text lipgloss.CompleteColor) lipgloss.Style {
 	return lipgloss.NewStyle().Background(background).Foreground(text).Bold(true)
 }
 
-// resolveForeground resolves defaultFg and faint in a theme's style for profile p.
-func resolveForeground(s lipgloss.Style, p Profile) lipgloss.Style {
+// resolve adapts a style of t to profile p, and resolves defaultFg and faint.
+//
+// Many terminals of 16 colours show bold text in the bright variant of its colour. The black text of
+// a band would turn grey there, and green would be unreadable on white, so those are not bold.
+func (t *theme) resolve(s lipgloss.Style, p Profile) lipgloss.Style {
 	look := lookOf(s)
+	isPaleIfBold := t.isLight && look.Fore.Few == uint8(termenv.ANSIGreen)
 	switch {
 	case look.Own:
 		return s.UnsetForeground()
-	case look.Fore.Few == faint && p == Sixteen:
-		return s.UnsetForeground().Faint(true)
+	case p != Sixteen:
+		return s
+	case look.Fore.Few == faint:
+		return s.UnsetForeground().Faint(!t.avoidsFaint)
+	case look.Back.Hex != "", isPaleIfBold:
+		return s.Bold(false)
 	}
 	return s
 }
 
-// withoutColour returns the attributes that stand for a theme's style where there is no colour: a
-// grey becomes faint, and a band becomes reverse video.
-func withoutColour(s lipgloss.Style) lipgloss.Style {
+// withoutColour returns the attributes that stand for a style of t where there is no colour: a grey
+// becomes faint, and a band becomes reverse video.
+func (t *theme) withoutColour(s lipgloss.Style) lipgloss.Style {
 	look := lookOf(s)
-	return lipgloss.NewStyle().Bold(look.Bold).Faint(look.Fore.Few == faint).Reverse(look.Back.Hex != "")
+	isFaint := look.Fore.Few == faint && !t.avoidsFaint
+	return lipgloss.NewStyle().Bold(look.Bold).Faint(isFaint).Reverse(look.Back.Hex != "")
 }
 
 func dark() theme {
 	black := colour("#12161d", 233, 0)
 	return theme{background: black, styles: [numInks]lipgloss.Style{
-		Text:       defaultFg("#c6ced8"),
-		Dim:        fg("#7f8b99", 245, faint),
-		Line:       fg("#3d4855", 239, faint),
-		Strong:     defaultFg("#f0f4f8").Bold(true),
-		Good:       fg("#79d6a0", 115, 2),
-		Doubt:      fg("#f5bd4f", 215, 3).Bold(true),
-		Bad:        fg("#ff7d76", 210, 9).Bold(true),
-		Accent:     fg("#6fc3ff", 117, 14).Bold(true),
-		Speech:     defaultFg("#f0f4f8").Bold(true),
-		BandDoubt:  band(colour("#f5bd4f", 215, 3), black),
-		BandBad:    band(colour("#ff7d76", 210, 9), black),
+		Text:      defaultFg("#c6ced8"),
+		Dim:       fg("#7f8b99", 245, faint),
+		Line:      fg("#3d4855", 239, faint),
+		Strong:    defaultFg("#f0f4f8").Bold(true),
+		Good:      fg("#79d6a0", 115, 2),
+		Doubt:     fg("#f5bd4f", 215, 3).Bold(true),
+		Bad:       fg("#ff7d76", 210, 9).Bold(true),
+		Accent:    fg("#6fc3ff", 117, 14).Bold(true),
+		Speech:    defaultFg("#f0f4f8").Bold(true),
+		BandDoubt: band(colour("#f5bd4f", 215, 3), black),
+		// The Linux console has no bright backgrounds, and black is unreadable on its red.
+		BandBad:    band(colour("#ff7d76", 210, 1), colour("#12161d", 233, 15)),
 		BandAccent: band(colour("#6fc3ff", 117, 14), black),
 		BandGood:   band(colour("#79d6a0", 115, 2), black),
 		strongGood: fg("#79d6a0", 115, 2).Bold(true),
@@ -83,7 +99,7 @@ func dark() theme {
 
 func light() theme {
 	white := colour("#fdfcf9", 231, 15)
-	return theme{background: white, styles: [numInks]lipgloss.Style{
+	return theme{background: white, isLight: true, styles: [numInks]lipgloss.Style{
 		Text:   defaultFg("#2c343d"),
 		Dim:    fg("#69737e", 243, faint),
 		Line:   fg("#89929d", 246, faint),
@@ -97,7 +113,8 @@ func light() theme {
 		BandDoubt:  band(colour("#ffd27a", 222, 3), colour("#2c1d00", 233, 0)),
 		BandBad:    band(colour("#c4232f", 160, 1), white),
 		BandAccent: band(colour("#0a63c9", 26, 4), white),
-		BandGood:   band(colour("#18793a", 28, 2), white),
+		// White is unreadable on ANSI green.
+		BandGood:   band(colour("#18793a", 28, 2), colour("#fdfcf9", 231, 0)),
 		strongGood: fg("#18793a", 28, 2).Bold(true),
 	}}
 }
@@ -111,12 +128,19 @@ func plain() theme {
 	return t
 }
 
-func large() theme { return emphasize(dark(), "#e6ebf1", "#98a3b0") }
+func large() theme {
+	t := dark()
+	// Lines need a contrast ratio of 3:1, as WCAG 2 asks of graphics. Those of the light theme have it.
+	t.styles[Line] = t.styles[Dim]
+	return emphasize(t, "#e6ebf1", "#98a3b0")
+}
 
 func largeOnLight() theme { return emphasize(light(), "#1a212a", "#505a65") }
 
-// emphasize returns t with bold normal text, and with dim text in the default foreground.
+// emphasize returns t with bold normal text, with dim text in the default foreground, and
+// without the faint attribute.
 func emphasize(t theme, textHex, dimHex string) theme {
+	t.avoidsFaint = true
 	t.styles[Text] = defaultFg(textHex).Bold(true)
 	t.styles[Dim] = defaultFg(dimHex)
 	t.styles[Good] = t.styles[Good].Bold(true)
