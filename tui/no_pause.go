@@ -27,7 +27,7 @@ func (m *model) pauseDelay() time.Duration {
 		text = append(text, page.Title, page.Summary)
 	}
 	if m.questions.current != nil {
-		text = append(text, m.questions.captionLines()...)
+		text = append(text, m.questions.captionLines(m.w)...)
 	}
 	if m.scene.Notice == substitution.Note && !m.driver.UnderWay() {
 		text = append(text, m.scene.Notice)

@@ -2,12 +2,15 @@ package tui
 
 import (
 	"slices"
+	"strings"
 
 	"conclave/internal/course/quiz"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
 	"conclave/tui/drive"
+	"conclave/tui/internal/grid"
+	"conclave/tui/layout"
 	"conclave/tui/scene"
 )
 
@@ -94,8 +97,9 @@ func (s *questionState) skipFinalQuestion() bool {
 func (m *model) showQuestion(sc *scene.Scene) {
 	s := &m.questions
 	if s.current != nil {
-		sc.Caption = slices.Concat(sc.Caption, s.captionLines())
+		sc.Caption = slices.Concat(sc.Caption, s.captionLines(m.w))
 	}
+	m.uiState.HasQuestion = s.current != nil
 	// A web page sets HidesCaption, and shows the captions and the score itself.
 	if !s.isFinished() || sc.Notice != "" || m.uiState.HidesCaption {
 		return
@@ -121,27 +125,41 @@ func (s *questionState) score() (score quiz.Score) {
 // captionLines returns the current question, and then its choices or its verdict. The screen wraps
 // the question. The other lines get a leading space, which keeps the screen from wrapping them, so
 // they are wrapped here.
-func (s *questionState) captionLines() (lines []string) {
-	// width is that of a caption's line on a screen of 80 columns, less its indentation.
-	const width = 73
+func (s *questionState) captionLines(screenWidth int) (lines []string) {
+	const indent = " "
+	width := grid.CaptionWidth(max(screenWidth, layout.LeastWidth)) - len(indent)
 	q := s.current
 	if q.Question != "" {
 		lines = append(lines, lang.Escape(q.Question))
 	}
+	// An item that is too long has rows of its own, with a hanging indent after its mark.
 	var items []string
-	if answer := s.answers[q.index]; answer != "" {
-		verdict, text := quiz.Feedback(q.Ask, answer)
-		mark := ifElse(quiz.IsRight(q.Ask, answer), "✓ ", "✗ ")
-		items = []string{mark + verdict, text}
-	} else {
-		for i, choice := range q.Choices {
-			mark := ifElse(i == s.picked, "(•) ", "( ) ")
-			items = append(items, mark+lang.Escape(choice))
+	endRow := func() {
+		for _, row := range phrase.Fill(items, "  ", width) {
+			lines = append(lines, indent+row)
+		}
+		items = nil
+	}
+	add := func(mark, text string) {
+		if phrase.Width(mark+text) <= width {
+			items = append(items, mark+text)
+			return
+		}
+		endRow()
+		for _, row := range phrase.Break(text, width-phrase.Width(mark)) {
+			lines = append(lines, indent+mark+row)
+			mark = strings.Repeat(" ", phrase.Width(mark))
 		}
 	}
-	const separator = "  "
-	for _, line := range phrase.Fill(items, separator, width) {
-		lines = append(lines, " "+line)
+	if answer := s.answers[q.index]; answer != "" {
+		verdict, text := quiz.Feedback(q.Ask, answer)
+		add(ifElse(quiz.IsRight(q.Ask, answer), "✓ ", "✗ "), verdict)
+		add("", text)
+	} else {
+		for i, choice := range q.Choices {
+			add(ifElse(i == s.picked, "(•) ", "( ) "), lang.Escape(choice))
+		}
 	}
+	endRow()
 	return lines
 }

@@ -1,9 +1,11 @@
 package screen
 
 import (
+	"math"
 	"strings"
 
 	"conclave/internal/text/phrase"
+	"conclave/tui/internal/grid"
 	"conclave/tui/style"
 )
 
@@ -17,6 +19,25 @@ func (p *painter) drawCaption() {
 		a.Put(0, y, "┃", style.Accent)
 		a.Put(changeMarkWidth, y, l, style.Speech)
 	}
+}
+
+// captionRows returns the rows of the caption. A long one loses its end, unless that is a question, which
+// cannot be answered without its choices. It then takes more of the screen, and loses its start.
+func (p *painter) captionRows() []string {
+	width, usualRows := grid.CaptionWidth(p.c.W), grid.CaptionLines(p.c.H)
+	// The upper half of the screen is for the cards and the picture.
+	limit := p.c.H/2 - maxFooterRows
+	if !p.ui.state.HasQuestion {
+		return wrapCaption(p.s.Caption, width, usualRows, limit)
+	}
+	const tableRows, resultRows = 1, 1
+	limit = max(limit, p.sharedRows()-minRegionRows-tableRows-p.divider.height()-resultRows)
+	rows := wrapCaption(p.s.Caption, width, min(usualRows, limit), math.MaxInt)
+	if len(rows) <= limit {
+		return rows
+	}
+	kept := limit - 1
+	return append([]string{moreLabel(len(rows)-kept, "line", width)}, lastN(rows, kept)...)
 }
 
 // wrapCaption wraps a caption to width w. It keeps the author's line breaks, unless that takes more

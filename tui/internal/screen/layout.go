@@ -173,10 +173,7 @@ func (p *painter) layOutText() {
 		return
 	}
 	if !p.ui.state.HidesCaption {
-		// The upper half of the screen is for the cards and the picture.
-		limit := p.c.H/2 - maxFooterRows
-		width := grid.CaptionWidth(p.c.W)
-		p.caption = wrapCaption(p.s.Caption, width, grid.CaptionLines(p.c.H), limit)
+		p.caption = p.captionRows()
 	}
 	p.schedule = p.scheduleLines()
 }

@@ -38,6 +38,9 @@ type State struct {
 	HidesCaption bool   // in a browser, the page shows the caption beside the screen
 	ShowsSteps   bool   // the steps of the account are listed in place of the results
 
+	// HasQuestion means that the caption ends with a question, and its choices or its verdict.
+	HasQuestion bool
+
 	// JoinHelp says how to connect to the server. The help overlay starts with these lines.
 	JoinHelp []string
 	// NumTerminals counts the terminals that are connected to the server.
