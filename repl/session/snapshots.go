@@ -2,6 +2,7 @@ package session
 
 import (
 	"maps"
+	"math/bits"
 	"slices"
 
 	"conclave/repl/rewind"
@@ -71,7 +72,8 @@ const (
 	// No snapshots are taken in advance beyond this length, because they triple memory use.
 	maxSnapshotEntries = 250_000
 	// The tape keeps all the memory that any snapshot has reached. So it starts again, with one
-	// snapshot, when it has this many and another is due because of its events.
+	// snapshot, when it has this many and another is due because of its events. A replay cannot start
+	// it again, and omits such a snapshot.
 	maxSnapshots = 16
 )
 
@@ -174,7 +176,13 @@ func (ss *snapshots) isDue(entries int, log *journal.Journal, events uint64) boo
 	for far < left {
 		far *= gapFactor
 	}
-	return (left == far && since >= far) || (left < snapshotGap && events >= ss.eventGap(log))
+	if left == far && since >= far {
+		return true
+	}
+	// Nearer to the end, costly entries are followed by a snapshot. Each snapshot keeps memory alive,
+	// so they are taken only at the end, and at distances from it that are powers of two.
+	isAtPlace := left < snapshotGap && bits.OnesCount(uint(left)) <= 1
+	return isAtPlace && events >= ss.eventGap(log) && len(ss.taken) < maxSnapshots
 }
 
 // take appends a snapshot of s.

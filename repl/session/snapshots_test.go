@@ -220,3 +220,21 @@ func TestSnapshotsAfterEventsAreBounded(t *testing.T) {
 		t.Errorf("the tape had up to %d snapshots, want %d", mostTaken, maxSnapshots)
 	}
 }
+
+func TestSnapshotsOfReplaysAreBounded(t *testing.T) {
+	const insert = "INSERT INTO t SELECT generate_series(1, 4000), 1 ON CONFLICT (id) DO UPDATE SET n = t.n + 1; "
+	s := newAfter(t, "CREATE TABLE t (id INT PRIMARY KEY, n INT); "+strings.Repeat(insert, 10)+"BACK")
+	var distances []int
+	for _, snap := range s.snapshots.taken {
+		distances = append(distances, s.journal.Len()-snap.entries)
+	}
+	if got, want := fmt.Sprint(distances), "[8 4 2 1 0]"; got != want {
+		t.Errorf("the snapshots are %s entries before the end, want %s", got, want)
+	}
+	for range maxSnapshots {
+		exec(t, s, insert+"PUT a 1; BACK")
+	}
+	if len(s.snapshots.taken) != maxSnapshots {
+		t.Errorf("the tape has %d snapshots, want %d", len(s.snapshots.taken), maxSnapshots)
+	}
+}
