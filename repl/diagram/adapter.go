@@ -16,7 +16,10 @@ import (
 // a Dim row across all columns counts repeats, and a Doubt message decides nothing. Item.facts is the only
 // place that reads a tone.
 
-func init() { sequence.OfDiagram = func(d any) *sequence.Chart { return d.(*Diagram).toChart() } }
+func init() {
+	sequence.OfDiagram = func(d any) *sequence.Chart { return d.(*Diagram).toChart() }
+	sequence.ToDiagram = func(c *sequence.Chart) any { return layOutWhole(c) }
+}
 
 // kinds has the released kind of each kind of event.
 var kinds = [...]Kind{

@@ -2,6 +2,7 @@ package diagram
 
 import (
 	"strings"
+	"sync"
 
 	"conclave/engine"
 	"conclave/internal/draw/cells"
@@ -23,6 +24,16 @@ type Diagram struct {
 	Notes        []string // sentences that say what is not drawn
 
 	chart *sequence.Chart // that the rows show; nil if a caller has built them
+	// fitKeys returns the diagram with its long keys fitted. It is nil unless an item has a whole long key.
+	fitKeys func() *Diagram
+}
+
+// fitted returns the diagram as it is rendered.
+func (d *Diagram) fitted() *Diagram {
+	if d.fitKeys == nil {
+		return d
+	}
+	return d.fitKeys()
 }
 
 // isOfTxn reports whether the diagram comes from a trace, and is not that of a Raft group.
@@ -224,8 +235,24 @@ func OfRange(trace []engine.TraceView, nodes []string, group string) (diagrams [
 	return diagrams
 }
 
-// layOut gives a chart its columns and rows.
+// layOut returns the diagram of a chart, with its long keys fitted.
 func layOut(c *sequence.Chart) *Diagram {
+	d := newDiagram(c.Fitted())
+	d.chart = c
+	return d
+}
+
+// layOutWhole is like layOut, but fits the long keys only once the diagram is rendered.
+func layOutWhole(c *sequence.Chart) *Diagram {
+	d := newDiagram(c)
+	if len(c.LongKeys()) > 0 {
+		d.fitKeys = sync.OnceValue(func() *Diagram { return layOut(c) })
+	}
+	return d
+}
+
+// newDiagram gives a chart its columns and rows.
+func newDiagram(c *sequence.Chart) *Diagram {
 	d := &Diagram{Txn: c.Txn, Coordinator: c.Coordinator, Participants: c.Participants, Notes: c.Notes, chart: c}
 	if d.isOfTxn() && len(c.Events) > 0 {
 		d.Columns = []Column{{Name: Client}}

@@ -9,6 +9,7 @@ import (
 // Mermaid returns the diagram as a Mermaid sequenceDiagram. Mermaid cannot draw a delayed message,
 // so if the delay matters, the send is a note, and the arrival a dotted arrow with the time of the send.
 func (d *Diagram) Mermaid() string {
+	d = d.fitted()
 	columns, notes := d.Columns, d.Notes
 	if d.Empty() {
 		columns, notes = []Column{{Name: Client}}, []string{notInTrace}

@@ -27,7 +27,7 @@ const (
 // SVG returns the diagram as a standalone SVG document with generic fonts and a light background.
 // Time runs downward, and messages slant from sender to receiver.
 func (d *Diagram) SVG() string {
-	p := d.paint()
+	p := d.fitted().paint()
 	return p.sheet.finish(p.width, p.height, d.Title())
 }
 

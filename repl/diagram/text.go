@@ -43,6 +43,7 @@ func (d *Diagram) Lines(width int) []Line {
 	if d.Empty() || width < 1 {
 		return nil
 	}
+	d = d.fitted()
 	t := newTextLayout(d, width)
 	lines := []Line{t.header()}
 	for i, row := range d.joined(false).Rows {
@@ -59,6 +60,7 @@ func (d *Diagram) Foot(width int) []string {
 	if d.Empty() || width < 1 {
 		return nil
 	}
+	d = d.fitted()
 	t := newTextLayout(d, width)
 	notes := d.Notes
 	if t.shared > 0 {

@@ -7,6 +7,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/explain/sequence"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
 	"conclave/repl/diagram"
@@ -60,7 +61,7 @@ func (d *Driver) diagramOf(txn uint64) *diagram.Diagram {
 		}
 		v.Payload.Writes = view.ListOf(writes...)
 	}
-	return diagram.OfNamed(trace, c.NodeNames(), txn, d.namer().Short)
+	return sequence.ToDiagram(sequence.Of(trace, c.NodeNames(), txn, d.namer().Short)).(*diagram.Diagram)
 }
 
 // hasEventInStep reports whether the latest step has an event of a transaction.

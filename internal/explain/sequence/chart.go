@@ -16,7 +16,8 @@ import (
 	"conclave/repl/lang"
 )
 
-// Chart has the events of one transaction, or of one election in a Raft group. It never changes.
+// Chart has the events of one transaction, or of one election in a Raft group. Its labels have whole
+// keys. It never changes.
 type Chart struct {
 	Txn          uint64 // 0 for a Raft group
 	Name         string // of the transaction or of the group
@@ -33,21 +34,18 @@ type Chart struct {
 	// decisionLSNs has, by node, the LSN of the record whose durability is the commit point, if there is one.
 	decisionLSNs map[string]uint64
 
-	// wholeLabels has the labels of the events with long keys as they were before fitKeys, by the event's index.
-	wholeLabels map[int][]string
-	longKeys    []string // of those labels
+	// keys has the keys of the chart's part of the trace, and longKeys has the long ones that its labels name.
+	keys     *keyfit.Set
+	longKeys []string
 }
 
-// fitKeys gives each label that has a long key several wordings, in which it is told from the other keys.
-func (c *Chart) fitKeys(keys *keyfit.Set) {
-	c.wholeLabels = map[int][]string{}
+// findLongKeys marks the events whose labels have a long key.
+func (c *Chart) findLongKeys() {
 	for i := range c.Events {
 		e := &c.Events[i]
-		whole := e.Labels
-		e.Labels, e.HasLongKey = keys.Wordings(whole)
-		if e.HasLongKey {
-			c.wholeLabels[i] = whole
-			keys.Replace(whole[0], func(key string) string {
+		for _, label := range e.Labels {
+			c.keys.Replace(label, func(key string) string {
+				e.HasLongKey = true
 				c.longKeys = append(c.longKeys, key)
 				return key
 			})
@@ -58,18 +56,25 @@ func (c *Chart) fitKeys(keys *keyfit.Set) {
 // LongKeys returns the long keys that the chart's labels name.
 func (c *Chart) LongKeys() []string { return c.longKeys }
 
-// Among returns the chart with its long keys told from all those of a screen, which must include LongKeys. A chart
-// itself knows only the keys of its own part of the trace.
-func (c *Chart) Among(keys *keyfit.Set) *Chart {
-	if len(c.wholeLabels) == 0 {
+// Fitted returns the chart with several wordings for each label that has a long key. The time for one key grows
+// with the number of similar keys, so a caller that draws only the latest events uses Merge instead.
+func (c *Chart) Fitted() *Chart {
+	if len(c.longKeys) == 0 {
 		return c
 	}
-	refitted := *c
-	refitted.Events = slices.Clone(c.Events)
-	for i, labels := range c.wholeLabels {
-		refitted.Events[i].Labels, _ = keys.Wordings(labels)
+	fitted := *c
+	fitted.Events = slices.Clone(c.Events)
+	fitKeys(fitted.Events, c.keys)
+	return &fitted
+}
+
+// fitKeys gives each label that has a long key several wordings, in which that key is told from the others.
+func fitKeys(events []Event, keys *keyfit.Set) {
+	for i := range events {
+		if e := &events[i]; e.HasLongKey {
+			e.Labels, e.HasLongKey = keys.Wordings(e.Labels)
+		}
 	}
-	return &refitted
 }
 
 // DecidingRecord returns, by node, the LSN of the log record for which Merge has the chart's commit point. On a
@@ -82,9 +87,14 @@ func (c *Chart) DecidingRecord(a *why.Account) map[string]uint64 {
 	return c.decisionLSNs
 }
 
-// OfDiagram returns the chart that a *diagram.Diagram shows. Package diagram sets this variable when it is initialized,
-// because a method of Diagram would make Chart public API.
-var OfDiagram func(diagram any) *Chart
+// Package diagram sets these variables when it is initialized, because its own functions would make Chart public API.
+var (
+	// OfDiagram returns the chart that a *diagram.Diagram shows, with whole keys.
+	OfDiagram func(diagram any) *Chart
+	// ToDiagram returns the *diagram.Diagram of a chart. Its items have whole keys, which are fitted only if the
+	// diagram is rendered.
+	ToDiagram func(c *Chart) any
+)
 
 // Of returns the chart of a transaction. nodes lists all nodes in order, and name gives the names of
 // transactions. If the trace has nothing of the transaction, the chart has no events.
@@ -97,7 +107,8 @@ func Of(trace []engine.TraceView, nodes []string, txn uint64, name func(txn uint
 	if len(c.Events) == 0 {
 		return c
 	}
-	c.fitKeys(keyfit.Lazy(func() []string { return txntrace.KeysOf(trace, lang.Escape) }))
+	c.keys = keyfit.Lazy(func() []string { return txntrace.KeysOf(trace, lang.Escape) })
+	c.findLongKeys()
 	c.Participants = participantNodes(col.model)
 	c.Doubts = col.doubts()
 	if commit := col.model.CommitPoint(); commit != nil {

@@ -42,7 +42,7 @@ type Event struct {
 	IsLostInCrash bool // the Message ends at EndSeq, the crash of its receiver, and never arrives
 	IsOfOtherTxn  bool // the message is about another transaction, such as a lock holder
 	IsUnforced    bool // nothing waits for the sync of the record
-	HasLongKey    bool // some Labels differ only in the width of their keys
+	HasLongKey    bool // a label has a long key; once that is fitted, some Labels differ only in its width
 	IsExternal    bool // its cause is outside the diagram, such as a KILL, so no event may be drawn past it
 
 	// Merge sets the remaining fields.

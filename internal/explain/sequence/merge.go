@@ -8,6 +8,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
+	"conclave/internal/text/keyfit"
 )
 
 // Input says what Merge combines. An action is what one key press of the dashboard has run.
@@ -15,6 +16,9 @@ type Input struct {
 	Charts   []*Chart
 	Tail     *Tail
 	InFlight []Flight
+	// Keys has the keys of the screen, which must include the LongKeys of each chart. Merge tells each long key
+	// from them.
+	Keys *keyfit.Set
 
 	ActionStart    uint64   // the sequence number of the latest action's first trace event
 	StatementStart uint64   // like ActionStart, but of the statement that the action is a part of; or 0
@@ -48,6 +52,7 @@ func Merge(in *Input) *Merged {
 		m.addChart(c, in.Account)
 		m.addSendsToDownNodes(c, in)
 	}
+	fitKeys(m.Events, in.Keys)
 	start := min(cmp.Or(in.StatementStart, in.ActionStart), in.ActionStart)
 	hasElection := m.addElections(in.Tail, start)
 	m.addCatchUps(in.Tail, start)

@@ -27,15 +27,28 @@ type Set struct {
 // analysis is what Fit knows of a text at any width.
 type analysis struct {
 	label  *label
-	anchor int      // the index of its rarest word
-	rivals []string // the texts that have that word
+	anchor int     // the index of its rarest word
+	rivals []rival // the other texts that have that word
+}
+
+// rival is a text that a label could be taken for.
+type rival struct {
+	text string
+	// difference is the index of the label's first token that differs from the text.
+	difference int
 }
 
 func (s *Set) analyze(text string) analysis {
 	a, isKnown := s.analyses[text]
 	if !isKnown {
 		a.label = newLabel(text, s.measure)
-		a.anchor, a.rivals = s.rarestWord(a.label)
+		var holders []string
+		a.anchor, holders = s.rarestWord(a.label)
+		for _, other := range holders {
+			if other != text {
+				a.rivals = append(a.rivals, rival{other, a.label.tokenAt(commonPrefixLen(text, other))})
+			}
+		}
 		s.analyses[text] = a
 	}
 	return a
@@ -66,11 +79,8 @@ func (s *Set) Fit(text string, w int) (fitted string, isDistinct bool) {
 	}
 	// Each further word moves the run, which may then match an earlier rival.
 	for i := 0; i < len(rivals); i++ {
-		if rivals[i] == text {
-			continue
-		}
-		difference := l.tokenAt(commonPrefixLen(text, rivals[i]))
-		if l.isKept[difference] || !l.couldBe(rivals[i]) {
+		difference := rivals[i].difference
+		if l.isKept[difference] || !l.couldBe(rivals[i].text) {
 			continue
 		}
 		fitted = l.String()

@@ -35,6 +35,7 @@ func (p *painter) newSequence() *sequence.Merged {
 	step, facts := &p.s.Step, p.facts()
 	in := sequence.Input{
 		Tail:           facts.Tail,
+		Keys:           p.sceneKeys(),
 		ActionStart:    step.From,
 		StepNotes:      facts.StepNotes,
 		StatementStart: step.Start,
@@ -52,7 +53,7 @@ func (p *painter) newSequence() *sequence.Merged {
 		diagrams = []*diagram.Diagram{step.Diagram}
 	}
 	for _, d := range diagrams {
-		in.Charts = append(in.Charts, sequence.OfDiagram(d).Among(p.sceneKeys()))
+		in.Charts = append(in.Charts, sequence.OfDiagram(d))
 	}
 	for _, m := range p.s.Network.Messages {
 		in.InFlight = append(in.InFlight, sequence.Flight{ID: m.ID, From: m.From, To: m.To})
