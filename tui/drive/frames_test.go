@@ -115,6 +115,50 @@ func TestRefusalOfAStaleLeaderIsNoDecision(t *testing.T) {
 	}
 }
 
+// A breakpoint stops n3 after it has prepared a waiting transaction in memory, and before it has logged that.
+func TestUnloggedPrepareIsNotPrepared(t *testing.T) {
+	t.Parallel()
+	run := newFrameRun(t, 0)
+	run.play(
+		"a: BEGIN; PUT joe 1; PUT zoe 1; PREPARE p",
+		"b: BEGIN READ COMMITTED; PUT zoe 2; PUT bob 2; COMMIT",
+		"c: BREAK n3 decision.applied; COMMIT PREPARED p",
+		"c: STATUS T2",
+	)
+	run.equal("the subject", run.last.Step.Subject, uint64(2))
+	run.equal("the states of T2 on n3", run.statesOn("n3"), []string{detail.StatePreparing})
+}
+
+// A writer has had the anchor on n1 abort an expired lock, but the entry of that abort has no majority.
+func TestUncommittedAbortOfOwnAnchorIsNoDecision(t *testing.T) {
+	t.Parallel()
+	run := newFrameRun(t, 0)
+	run.play(
+		"CLUSTER REPLICAS 3; SET protocol percolator; SET lock-ttl 10ms; DELAY n3 n1 40ms; AUTO OFF",
+		"a: BEGIN; PUT bob 1; PUT zoe 2; COMMIT",
+		"x: ADVANCE 20ms",
+		"x: DROP n1 n2 6; DROP n1 n3 6",
+		"b: PUT bob 7",
+		"x: ADVANCE 5ms",
+		"x: ADVANCE 17ms",
+	)
+	run.equal("the subject", run.last.Step.Subject, uint64(1))
+	run.equal("the states of T1 on n1", run.statesOn("n1"), []string{detail.StateAborting, stateDeciding})
+}
+
+// play checks each frame of some lines, which run one after the other.
+func (run *frameRun) play(lines ...string) {
+	for _, line := range lines {
+		run.start(line)
+		run.step(1000)
+	}
+}
+
+// statesOn returns the states that the card of a node shows for the subject.
+func (run *frameRun) statesOn(node string) []string {
+	return mapped(detail.FactsOf(&run.last.Step).Nodes[node].Phases, func(p detail.RolePhase) string { return p.State })
+}
+
 func (run *frameRun) isInFlightTo(node string, kinds ...string) bool {
 	return slices.ContainsFunc(run.d.sess.Cluster().Messages(), func(m engine.MessageView) bool {
 		return m.To == node && isOneOf(m.Kind, kinds...)
