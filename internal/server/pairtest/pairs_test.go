@@ -25,11 +25,12 @@ func TestPairsAcrossRestart(t *testing.T) { testPairs(t, *numPairs/4, newPairWit
 
 func testPairs(t *testing.T, count uint64, generate func(clientKind, uint64) *pair) {
 	const maxFailures = 10
+	anomalies := readAnomalies(t)
 	for _, kind := range []clientKind{defaultScript, postgresScript, server} {
 		t.Run(string(kind), func(t *testing.T) {
 			t.Parallel()
 			var numFailures, numBothCommitted uint64
-			for _, seed := range seedsOf(t.Name(), count) {
+			for seed := *firstSeed; seed < *firstSeed+count; seed++ {
 				if numFailures == maxFailures {
 					break
 				}
@@ -37,11 +38,9 @@ func testPairs(t *testing.T, count uint64, generate func(clientKind, uint64) *pa
 					r := newRun(inner, generate(kind, seed))
 					defer func() { r.cluster.close() }()
 					err := r.test()
-					reason, isListed := knownAnomalies[seedOfTest{t.Name(), seed}]
+					isThisRun := func(a anomaly) bool { return a.isRun(r) }
 					switch {
-					case isListed && err == nil:
-						t.Errorf("seed %d passes, so remove it from knownAnomalies (%s)", seed, reason)
-					case isListed && errors.Is(err, errNoSerialOrder):
+					case errors.Is(err, errNoSerialOrder) && slices.ContainsFunc(anomalies, isThisRun):
 					case err != nil:
 						numFailures++
 						t.Errorf("seed %d: %v\n%s", seed, err, strings.Join(r.script, "\n"))
@@ -160,7 +159,7 @@ func (r *run) interleave() error {
 	}
 	for turn, who := range p.turns {
 		if r.dir != "" && turn == p.restartTurn {
-			r.script = append(r.script, "# The program restarts.")
+			r.script = append(r.script, restartComment)
 			r.cluster.close()
 			r.open()
 		}
