@@ -59,11 +59,6 @@ func removeWording(result map[string]any) {
 	}
 	for _, row := range rows {
 		cells, _ := row.(map[string]any)
-		if _, isLogRecord := cells["lsn"]; isLogRecord {
-			// 03014492 lacks these keys.
-			delete(cells, "writes")
-			delete(cells, "more_writes")
-		}
 		maps.DeleteFunc(cells, func(column string, cell any) bool {
 			text, _ := cell.(string)
 			return column != "key" && column != "value" && strings.Contains(text, " ")
