@@ -28,6 +28,7 @@ import (
 //     or the partition of a coordinator or a leader before the commit, but not a range that stays
 //     down. A fault during the commit can give ErrOutcomeUnknown instead. Put buffers its write,
 //     so the commit may be the first to meet an earlier partition.
+//     No attempt begins on a node that is cut off from every range.
 //   - It never retries if the transaction may have committed: after ErrOutcomeUnknown or
 //     ErrInvariant, or if one node has committed its writes under NoProtocol.
 //

@@ -13,7 +13,7 @@ import (
 	"conclave/repl/repltest"
 )
 
-// TestClassRecipe plays the recipe of the guide to lectures. The server listens on all interfaces, but the clients
+// TestClassRecipe plays the recipe of the guide for a class. The server listens on all interfaces, but the clients
 // reach it only through loopback.
 func TestClassRecipe(t *testing.T) {
 	t.Parallel()
@@ -21,7 +21,7 @@ func TestClassRecipe(t *testing.T) {
 		passwords = "CONCLAVE_PASSWORD=sesame CONCLAVE_ADMIN_PASSWORD=chalk"
 		serve     = "serve --listen :5433 --allow-key-writes --dash"
 	)
-	guide, err := os.ReadFile("docs/guides/lecture.md")
+	guide, err := os.ReadFile("docs/guides/class.md")
 	if err != nil || !strings.Contains(string(guide), passwords) || !strings.Contains(string(guide), serve) {
 		t.Fatalf("the guide has another recipe: %v", err)
 	}

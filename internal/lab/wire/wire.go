@@ -7,7 +7,7 @@
 //	{"decide":"abort","txn":"T1"}
 //	{"state":{"T1":"aborted"}}
 //
-// docs/reference/lab-protocol.md specifies the protocol. Solutions are written against it, so it is frozen.
+// The task that `conclave lab 2pc` prints specifies the protocol. Solutions are written against it, so it is frozen.
 package wire
 
 import (

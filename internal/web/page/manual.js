@@ -13,10 +13,10 @@ const read = (/** @type {string} */ path) => readFileSync(join(folder, path), "u
 /** Returns the path that a link in a page leads to. */
 const resolve = (/** @type {string} */ page, /** @type {string} */ path) => (path ? posix.join(posix.dirname(page), path) : page);
 
-/** The index without its last paragraph. The pages on internals are for readers who have the source. */
-const [contents = ""] = read(index).split("**Internals:**");
-/** The pages, in the order in which the index names them. */
-const pages = [index, ...[...contents.matchAll(/\]\(([^):#]+\.md)/g)].map(([, path = ""]) => path)];
+/** The index without its last section. The pages on internals are for readers who have the source. */
+const [contents = ""] = read(index).split("## For a maintainer");
+/** The pages, in the order in which the index first names them. */
+const pages = [index, ...new Set([...contents.matchAll(/\]\(([^):#]+\.md)/g)].map(([, path = ""]) => path))];
 
 /** Returns the ID of a page, or of a heading in it, such as "reference-install-from-source". */
 const idOf = (/** @type {string} */ page, heading = "") =>
