@@ -13,6 +13,7 @@ import (
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
 	"conclave/internal/text/phrase"
+	"conclave/internal/text/shellword"
 )
 
 // baseline holds the runs of one serial order, whose outcomes are right by definition.
@@ -254,7 +255,7 @@ func nothingWritten(reports ...*report.Report) error {
 
 func (b *baselines) problemOf(r *run, command int) error {
 	opts, activity, code := b.runner.opts, r.activity[command], r.outcome.Answers[command].Code
-	name := shellQuote(b.runner.commands[command])
+	name := shellword.Quote(b.runner.commands[command])
 	if activity.Statements == 0 && len(activity.Failed) == 0 {
 		advice := "It must connect to DATABASE_URL, or by the PG* variables."
 		switch {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"conclave/internal/race/search"
 	"conclave/internal/server/fault"
 	"conclave/internal/text/lazy"
+	"conclave/internal/text/shellword"
 	"conclave/repl/session"
 )
 
@@ -107,7 +107,7 @@ func (opts *Options) newReport(commands, names []string) *report.Report {
 	}
 	r.Invocation = slices.Clone(opts.flags)
 	for _, argument := range arguments {
-		r.Invocation = append(r.Invocation, shellQuote(argument))
+		r.Invocation = append(r.Invocation, shellword.Quote(argument))
 	}
 	if opts.Replay == nil && opts.Only != "faults" {
 		r.Races = new(report.Search)
@@ -127,7 +127,7 @@ func (opts *Options) replayFlags() (words []string) {
 	add := func(flag string, values ...string) {
 		for _, value := range values {
 			if value != "" {
-				words = append(words, flag+" "+shellQuote(value))
+				words = append(words, flag+" "+shellword.Quote(value))
 			}
 		}
 	}
@@ -174,18 +174,4 @@ func withoutPassword(text string) string {
 		u.RawQuery = query.Encode()
 	}
 	return u.String()
-}
-
-var plainWord = lazy.Regexp(`^[\w@%+=:,./-]+$`)
-
-func shellQuote(s string) string {
-	switch {
-	case plainWord().MatchString(s):
-		return s
-	case runtime.GOOS == "windows":
-		return `"` + strings.ReplaceAll(s, `"`, `\"`) + `"`
-	case strings.Contains(s, "'") && !strings.ContainsAny(s, "\"$`\\!"):
-		return `"` + s + `"`
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"conclave/internal/testutil/testsize"
+	"conclave/internal/text/shellword"
 )
 
 func needPsql(t *testing.T) {
@@ -26,7 +27,7 @@ func TestFaultsSpareAPoll(t *testing.T) {
 	needPsql(t)
 	failures := filepath.Join(t.TempDir(), "failures")
 	r := race(t, Options{
-		App: programs("heartbeat " + shellQuote(failures))[0], Ready: programs("await_heartbeat")[0],
+		App: programs("heartbeat " + shellword.Quote(failures))[0], Ready: programs("await_heartbeat")[0],
 		Commands: programs("await_heartbeat; add 1 5; echo ok"), Replay: schedule("A:conflict@1"),
 	})
 	if fmt.Sprint(r.kinds()) != "[fault]" {

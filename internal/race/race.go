@@ -19,6 +19,7 @@ import (
 	"conclave/internal/race/report"
 	"conclave/internal/text/phrase"
 	"conclave/internal/text/progress"
+	"conclave/internal/text/shellword"
 	"conclave/repl"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -118,7 +119,7 @@ func save(o *repl.Options, e *environment, r *report.Result) error {
 	if err := first.Save(e.opts.Save, config, e.db.InitialKeys(), e.db.Initial); err != nil {
 		return fmt.Errorf("--save: %w", err)
 	}
-	r.Notes = append(r.Notes, "To watch the first finding: conclave dash "+shellQuote(e.opts.Save))
+	r.Notes = append(r.Notes, "To watch the first finding: conclave dash "+shellword.Quote(e.opts.Save))
 	return nil
 }
 

@@ -24,6 +24,7 @@ import (
 	"conclave/internal/testutil/pgtest"
 	"conclave/internal/testutil/testsize"
 	"conclave/internal/text/progress"
+	"conclave/internal/text/shellword"
 	"conclave/repl"
 )
 
@@ -123,7 +124,7 @@ func with(file string, opts Options) Options {
 
 // withVariables makes the programs set variables, and SCRATCH, which a parallel test cannot set for them.
 func withVariables(t *testing.T, opts Options, variables string) Options {
-	prefix := fmt.Sprintf("export SCRATCH=%s %s; ", shellQuote(t.TempDir()), variables)
+	prefix := fmt.Sprintf("export SCRATCH=%s %s; ", shellword.Quote(t.TempDir()), variables)
 	opts.Commands = slices.Clone(opts.Commands)
 	for i := range opts.Commands {
 		opts.Commands[i] = prefix + opts.Commands[i]
@@ -439,7 +440,7 @@ func TestTimeoutEndsChildren(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer reader.Close()
-	r := race(t, Options{Commands: []string{"sleep 600 >" + shellQuote(fifo) + " & wait"}, Timeout: 200 * time.Millisecond})
+	r := race(t, Options{Commands: []string{"sleep 600 >" + shellword.Quote(fifo) + " & wait"}, Timeout: 200 * time.Millisecond})
 	if r.Code != 2 || !strings.Contains(r.Stderr, "timed out") {
 		t.Errorf("want a timeout, got %+v", r)
 	}

@@ -15,6 +15,7 @@ import (
 	"conclave/internal/race/search"
 	"conclave/internal/server/fault"
 	"conclave/internal/server/statement"
+	"conclave/internal/text/shellword"
 )
 
 // run is the record of one run of a schedule.
@@ -174,7 +175,7 @@ func (r *runner) collect(ctx context.Context, result *run) error {
 	for _, sql := range r.opts.Invariants {
 		holds, err := r.db.Holds(ctx, sql)
 		if err != nil {
-			return fmt.Errorf("--invariant %s: %w", shellQuote(sql), err)
+			return fmt.Errorf("--invariant %s: %w", shellword.Quote(sql), err)
 		}
 		if !holds {
 			result.violated = append(result.violated, sql)

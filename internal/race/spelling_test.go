@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"conclave/internal/testutil/testsize"
+	"conclave/internal/text/shellword"
 )
 
 var spellings = flag.String("spellings", "schema+quotes+comments+extended cte+block view+prepare function",
@@ -79,7 +80,7 @@ func examplePrograms(t *testing.T) (all []verdictCase) {
 				c.kinds, c.opts.Init = "", append(c.opts.Init, dir+"unique.sql")
 			}
 			// Like psql, it then takes its server from PGPORT, and sends simple queries.
-			prefix := "DATABASE_URL=default_query_exec_mode=simple_protocol " + shellQuote(program) + " " + flags
+			prefix := "DATABASE_URL=default_query_exec_mode=simple_protocol " + shellword.Quote(program) + " " + flags
 			for call := range strings.SplitSeq(e.calls, ",") {
 				c.opts.Commands = append(c.opts.Commands, prefix+call)
 			}

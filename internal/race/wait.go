@@ -9,6 +9,7 @@ import (
 
 	"conclave/internal/race/gate"
 	"conclave/internal/race/search"
+	"conclave/internal/text/shellword"
 )
 
 // Nothing tells that an application server has no more statements to send. These are the times without
@@ -63,7 +64,7 @@ func (s *scheduler) timeoutError(command int) error {
 	}
 	s.becomeCautious() // a new search that only waits longer would time out again
 	return unrepeatableError{fmt.Errorf("%s timed out after %v%s. --timeout allows more%s",
-		shellQuote(s.commands[command]), s.opts.Timeout, where, s.clients[command].process.lastLines())}
+		shellword.Quote(s.commands[command]), s.opts.Timeout, where, s.clients[command].process.lastLines())}
 }
 
 // pause waits until the gate has news, done is closed, or d has passed. It charges the time to the
