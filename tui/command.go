@@ -38,9 +38,12 @@ type dashFlags struct {
 	play, mouse bool
 	holdClock   bool
 	noPause     bool
+	watch       bool
 	speed       string
 	theme       string
 	step        int
+	// given has all flags of the command line, in order.
+	given []givenFlag
 }
 
 // Command returns the `conclave dash` command.
@@ -56,6 +59,7 @@ Without a script, type statements at its prompt. A commit plays message by
 message; space pauses it, and KILL n1 then crashes a node. Timeouts and
 elections follow by themselves. ? explains the screen, and lists all keys.
 To record a script as a GIF, see HELP RECORDING at the prompt.
+If you quit in the middle of a script, it prints the command that continues.
 
 A script can also be piped in. These keys move through a script:` + describePlaybackKeys(),
 		// The command takes the flags that configure a cluster, and --data.
@@ -72,6 +76,8 @@ A script can also be piped in. These keys move through a script:` + describePlay
 				"click cards, arrows and faults; scroll with the wheel")
 			f.BoolVar(&flags.holdClock, "hold-clock", false,
 				"do not let time run after a statement at the prompt")
+			f.BoolVar(&flags.watch, "watch", false, "reload FILE at each save, and stay at the same place")
+			recordFlags(f, &flags.given)
 		},
 		Run: flags.run,
 	}
@@ -110,10 +116,21 @@ func (flags *dashFlags) run(o *repl.Options, args []string) int {
 	if len(args) > 1 {
 		return command.Usage(o, "dash", "the dashboard shows one script at a time")
 	}
+	w.launch = newLaunch(o, flags, args)
+	if flags.watch && o.Data != "" {
+		return command.Usage(o, "dash", "--watch cannot be combined with --data: each reload would repeat the writes")
+	}
+	// A pipe is refused before it is read, which may take forever.
+	if flags.watch && w.launch.main.kind == pipedScript {
+		return command.Usage(o, "dash", "--watch needs the name of a regular file: conclave dash --watch talk.kv")
+	}
 	var isValid bool
 	w.Script, isValid = loadScript(o, args)
 	if !isValid {
 		return exitUsage
+	}
+	if flags.watch && w.launch.main.kind == builtInLesson {
+		return command.Usage(o, "dash", "--watch needs a file, but %s is a built-in lesson", args[0])
 	}
 	if err := checkStep(flags.step, w.Script); err != nil {
 		return command.Usage(o, "dash", "%v", err)
@@ -142,7 +159,7 @@ func runWithNewSessions(o *repl.Options, w *World) int {
 	config.BackedUp = userfile.Reporter(&backups)
 	defer func() { fmt.Fprint(o.Stderr, backups.String()) }()
 	var err error
-	w.Sessions, err = session.New(config)
+	w.Sessions, err = w.launch.newSessions(config, w.Script)
 	if err != nil {
 		return command.Usage(o, "dash", "%v", err)
 	}
@@ -207,6 +224,7 @@ func runUntilExit(o *repl.Options, w *World) int {
 	defer signals.Stop(received)
 	caughtSignal := quitOnSignal(w, received)
 	failed, err := Run(w)
+	w.launch.stopPolling()
 	if caught, isPanic := err.(*crashreport.Panic); isPanic {
 		caught.Save(w.Sessions, o.Stderr)
 		return 1
@@ -225,11 +243,19 @@ func runUntilExit(o *repl.Options, w *World) int {
 	case err != nil:
 		fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(err.Error()))
 		return 1
-	case failed != nil || len(w.passedErrors) > 0:
+	case failed != nil:
 		w.reportFailures(o.Stderr, failed)
 		return 1
 	}
-	return 0
+	code := 0
+	if len(w.passedErrors) > 0 {
+		w.reportFailures(o.Stderr, nil)
+		code = 1
+	}
+	if resume := w.launch.resumeCommand; resume != "" {
+		fmt.Fprintln(o.Stderr, "conclave: to continue there, run\n  "+resume)
+	}
+	return code
 }
 
 // reportFailures prints the errors that the script has passed, and then its failure, which may be nil.

@@ -91,6 +91,9 @@
 // delay is divided into frames, and a timer message, the tick, ends each frame. UI.Ahead is set
 // while the messages are drawn on their way to their positions in the next scene (animation.go).
 //
+// If the script is a file, watchModel (watch.go) wraps the model, and reports each save. Under --watch,
+// the model then gets a new driver on new sessions (reload.go).
+//
 // # Packages
 //
 // README.md lists the packages below this one, and says which of them are released.

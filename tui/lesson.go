@@ -71,6 +71,9 @@ func (m *model) startLesson(name string) tea.Cmd {
 			return nil
 		}
 	}
+	if m.world.launch != nil {
+		m.world.launch.lessons[script] = lessonOrigin(m.world.Lessons, name)
+	}
 	m.overlays.close()
 	m.closeCommand()
 	// A lesson is played with the single keys.

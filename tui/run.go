@@ -53,6 +53,8 @@ type World struct {
 
 	// output wraps Out while Run runs.
 	output *sharedOutput
+	// launch is nil unless `conclave dash` has opened the dashboard.
+	launch *launch
 	// startStep is the step of Script to start at, counted from 1. Step 0 is before the first.
 	startStep int
 	// finishedLessons is kept from one start of the program to the next.
@@ -148,6 +150,9 @@ func Run(w *World) (*session.Failure, error) {
 	w.replayReport = report.DescribeReplay(!m.driver.Ended())
 	w.passedErrors = report.PassedErrors()
 	w.stopAdvice = detail.FactsOf(&m.scene.Step).StopAdvice
+	if w.launch != nil {
+		w.launch.noteQuit(m)
+	}
 	// The user may have left a saved run between a difference and its end.
 	return cmp.Or(m.driver.Failed(), report.FirstDifference), err
 }
@@ -168,6 +173,9 @@ func newProgramModel(w *World) (*model, tea.Model) {
 		m := newModel(w)
 		if isInBrowser := webpage.Current != nil; isInBrowser {
 			return m, newPageModel(m, webpage.Current)
+		}
+		if w.launch != nil && w.launch.files != nil {
+			return m, newWatchModel(m, w.launch.files)
 		}
 		return m, m
 	}

@@ -43,10 +43,13 @@ func (p *painter) drawFooter() {
 	filter := OpenFilter(p.ui)
 	// The list of results takes the keys from the line on which it was opened.
 	hasLine := p.ui.Command.Open && !p.listsResults()
-	if isTyping := hasLine || filter != nil; prompt.IsShown || !isTyping {
-		drawHints(footer, p.ui.Hints)
-	}
+	notice := p.ui.state.FooterNotice
 	input := rowsFrom(footer, footer.H-1, 1)
+	if isTyping := hasLine || filter != nil; prompt.IsShown || !isTyping {
+		drawHints(footer, p.ui.Hints, notice)
+	} else if notice != "" && hasLine {
+		drawNoticeBesideLine(input, p.ui.Command.Text, notice)
+	}
 	switch {
 	case hasLine:
 		p.drawCommandLine(input)
@@ -68,9 +71,18 @@ func (p *painter) drawBanner() {
 	}
 }
 
-// drawHints draws as many hints as fit. The last one, which leads to the help or out of a mode, is
-// always drawn, at the right edge.
-func drawHints(a canvas.Area, hints []Hint) {
+// drawNoticeBesideLine draws as much of a notice as fits to the right of the command line's text.
+func drawNoticeBesideLine(a canvas.Area, text, notice string) {
+	// The reserved cells are for the label, the cursor and a gap.
+	const reserved, minWidth = 6, 16
+	if room := a.W - 2*edgeWidth - reserved - phrase.Width(text); room >= minWidth {
+		a.PutRight(a.W-edgeWidth, 0, phrase.Cut(notice, room), style.Accent)
+	}
+}
+
+// drawHints draws as many hints as fit, or else the notice if it is not empty. The last hint, which leads
+// to the help or out of a mode, is always drawn, at the right edge.
+func drawHints(a canvas.Area, hints []Hint, notice string) {
 	if len(hints) == 0 {
 		return
 	}
@@ -80,7 +92,11 @@ func drawHints(a canvas.Area, hints []Hint) {
 	lastX := max(a.W-edgeWidth-last.width(), edgeWidth)
 	const gap = 2 // before the last hint
 	room := lastX - edgeWidth
-	spans(widget.ShortHelp(bindings[:n], room-gap)).draw(a, edgeWidth, 0, room)
+	if notice != "" {
+		a.PutIn(edgeWidth, 0, room-gap, notice, style.Accent)
+	} else {
+		spans(widget.ShortHelp(bindings[:n], room-gap)).draw(a, edgeWidth, 0, room)
+	}
 	last.put(a, lastX, 0)
 }
 

@@ -48,6 +48,9 @@ type State struct {
 	// Banner is an urgent message, or "". It covers the rows above the footer, even those of an overlay.
 	Banner string
 
+	// FooterNotice is a message that takes the place of the key hints, and so hides nothing of the run.
+	FooterNotice string
+
 	Feedback Feedback
 	// SearchedEvents has more of the trace than the scene does. It is nil unless the events are filtered.
 	SearchedEvents []scene.Event

@@ -1,0 +1,217 @@
+package watch
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"slices"
+
+	"conclave/internal/engineapi/errcode"
+	"conclave/internal/osfile/paths"
+	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/text/textfile"
+	"conclave/repl/lang"
+	"conclave/repl/lesson"
+	"conclave/repl/session"
+	"conclave/tui/drive"
+)
+
+// Version is a script and the files that it runs, as they were at one time.
+type Version struct {
+	// Script is nil if the main file cannot be read or parsed.
+	Script *drive.Script
+	// Err says why the version cannot replace another one, with the file and the line. It is nil if it can.
+	Err error
+	// Effect is the first statement that a reload must not run, or nil.
+	Effect *Effect
+
+	files map[string]file // by path
+	// digests identifies the statements that each SOURCE or LESSON of the main file runs, by its canonical text.
+	digests map[string]digest
+}
+
+// Effect is a statement that writes a file, calls another process or quits.
+type Effect struct {
+	Stmt lang.Statement
+	File string
+	// Index is that of the main file's statement which is Stmt, or runs it.
+	Index int
+}
+
+// file is the result of reading a file.
+type file struct {
+	src []byte
+	err error
+}
+
+type digest [sha256.Size]byte
+
+// Read reads the script at path, and the files that it runs.
+func Read(path string, lessons fs.FS) *Version {
+	src, err := session.ReadScript(path)
+	failed := &Version{files: map[string]file{path: {src, err}}}
+	if err != nil {
+		failed.Err = cannotRead(path, err)
+		return failed
+	}
+	script, errs := drive.Parse(path, src)
+	if len(errs) > 0 {
+		failed.Err = syntaxError(errs[0])
+		return failed
+	}
+	return Of(script, lessons)
+}
+
+// Of returns the version of a script that has been read from the file script.Name. It reads the other files.
+func Of(script *drive.Script, lessons fs.FS) *Version {
+	v := &Version{
+		Script:  script,
+		files:   map[string]file{script.Name: {src: script.Source()}},
+		digests: map[string]digest{},
+	}
+	stmts := script.Statements()
+	if len(stmts) == 0 {
+		v.Err = fmt.Errorf("%s is empty, or has only comments", filepath.Base(script.Name))
+	}
+	s := scanner{version: v, lessons: lessons, scanned: map[string]digest{}, outputs: map[string]bool{}}
+	for s.index = range stmts {
+		if included := s.scanStatement(script.Name, stmts[s.index:]); included != (digest{}) {
+			v.digests[stmts[s.index].Canonical()] = included
+		}
+	}
+	return v
+}
+
+// Paths returns the files of the version, including those that are missing.
+func (v *Version) Paths() []string { return slices.Collect(maps.Keys(v.files)) }
+
+// Equal reports whether two versions have the same files with the same contents.
+func (v *Version) Equal(other *Version) bool {
+	return maps.EqualFunc(v.files, other.files, func(a, b file) bool {
+		return bytes.Equal(a.src, b.src) && (a.err == nil) == (b.err == nil)
+	})
+}
+
+// ReadFile returns the version's content of a file. It reads any other file from the disk.
+func (v *Version) ReadFile(path string) ([]byte, error) {
+	if f, isKnown := v.files[path]; isKnown {
+		return f.src, f.err
+	}
+	return session.ReadScript(path)
+}
+
+// StepDigests returns a digest for each step of the script's outline. It changes with what the step runs or shows,
+// also through SOURCE, but not with comments or spelling.
+func (v *Version) StepDigests(o Outline) (steps []digest) {
+	for _, entry := range o {
+		if entry.Step > len(steps) {
+			steps = append(steps, digest{})
+		}
+		step, included := &steps[entry.Step-1], v.digests[entry.Text]
+		*step = sha256.Sum256(fmt.Appendf(nil, "%s %s %v %s: %s", step[:], included[:], entry.IsHidden, entry.Session, entry.Text))
+	}
+	return steps
+}
+
+// scanner visits the statements of a version in the order in which they would run, but each file only once.
+type scanner struct {
+	version *Version
+	lessons fs.FS
+	index   int // of the main file's statement that is being scanned
+	// scanned has the files that have been visited. The digest is zero until the visit ends.
+	scanned map[string]digest
+	// outputs has the files that the script saves itself. They are not part of the version.
+	outputs map[string]bool
+}
+
+// scanStatement scans rest[0], a statement of the named file. If the statement runs a file, it returns
+// the digest of that file.
+func (s *scanner) scanStatement(name string, rest []lang.Statement) (included digest) {
+	st, v := rest[0], s.version
+	_, isQuit := st.Node.(lang.Quit)
+	if v.Effect == nil && (isQuit || sessionhook.Sessions.HasOutsideEffect(st.Node)) {
+		v.Effect = &Effect{Stmt: st, File: name, Index: s.index}
+	}
+	var err error
+	switch node := st.Node.(type) {
+	case lang.Save:
+		s.outputs[sessionhook.Sessions.ResolvePath(name, node.File)] = true
+	case lang.Source:
+		included, err = s.scanSourced(sessionhook.Sessions.ResolvePath(name, node.File))
+	case lang.Lesson:
+		read := func(file string) ([]byte, error) { return s.read(sessionhook.Sessions.ResolvePath(name, file)) }
+		// A name that is no lesson fails when the statement runs.
+		if l, openErr := lesson.Open(s.lessons, node.Name, read); openErr == nil {
+			included, err = s.scanFile(l.File(), l.Source)
+		}
+	}
+	if err != nil && v.Err == nil && !expectsFileError(rest[1:]) {
+		v.Err = fmt.Errorf("%w (from line %d of %s)", err, st.Pos.Line, filepath.Base(name))
+	}
+	return included
+}
+
+// expectsFileError reports whether the first of stmts expects that a file cannot be read or parsed.
+func expectsFileError(stmts []lang.Statement) bool {
+	if len(stmts) == 0 {
+		return false
+	}
+	expect, isExpect := stmts[0].Node.(lang.Expect)
+	return isExpect && (expect.Names(errcode.IO) || expect.Names(errcode.Syntax))
+}
+
+func (s *scanner) scanSourced(path string) (digest, error) {
+	if s.outputs[path] {
+		return digest{}, nil
+	}
+	src, err := s.read(path)
+	if err != nil {
+		return digest{}, cannotRead(path, err)
+	}
+	return s.scanFile(path, src)
+}
+
+// read adds a file to the version, and returns its content.
+func (s *scanner) read(path string) ([]byte, error) {
+	src, err := s.version.ReadFile(path)
+	src = textfile.Decode(src)
+	s.version.files[path] = file{src, err}
+	return src, err
+}
+
+// scanFile returns a digest of the statements that a file runs, directly or through other files.
+func (s *scanner) scanFile(name string, src []byte) (digest, error) {
+	if known, isKnown := s.scanned[name]; isKnown {
+		return known, nil
+	}
+	s.scanned[name] = digest{}
+	if len(bytes.TrimSpace(src)) == 0 {
+		return digest{}, errors.New(filepath.Base(name) + " is empty")
+	}
+	stmts, errs := lang.ParseFile(name, src)
+	if len(errs) > 0 {
+		return digest{}, syntaxError(errs[0])
+	}
+	hash := sha256.New()
+	for i, st := range stmts {
+		included := s.scanStatement(name, stmts[i:])
+		fmt.Fprintf(hash, "%s %s: %s\n", included[:], st.Session, st.Canonical())
+	}
+	s.scanned[name] = digest(hash.Sum(nil))
+	return s.scanned[name], nil
+}
+
+func cannotRead(path string, err error) error {
+	if errors.Is(err, fs.ErrNotExist) {
+		return errors.New(filepath.Base(path) + " is missing")
+	}
+	return fmt.Errorf("cannot read %s: %w", filepath.Base(path), paths.Cause(err))
+}
+
+func syntaxError(e *lang.Error) error {
+	return fmt.Errorf("%s:%d:%d: %s", filepath.Base(e.File), e.Pos.Line, e.Pos.Col, e.Message)
+}

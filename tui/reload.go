@@ -1,0 +1,223 @@
+package tui
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+
+	tea "github.com/charmbracelet/bubbletea"
+
+	"conclave/repl/lang"
+	"conclave/repl/session"
+	"conclave/tui/drive"
+	"conclave/tui/internal/player"
+	"conclave/tui/internal/watch"
+)
+
+// reloader implements --watch. It gives the model a new driver for each saved version of the script, on new
+// sessions, and seeks to the user's place as --step would.
+type reloader struct {
+	m    *model
+	path string
+	// config is that of the command's flags.
+	config session.Config
+
+	// shown is the version that the driver runs, and pending is a later one that it does not, or nil.
+	shown, pending *watch.Version
+	// obstacle is the notice that says why pending is not shown, or "".
+	obstacle string
+	// latest is the latest reload, or nil. Only its job may use it while isReloading is set.
+	latest      *reload
+	isReloading bool
+}
+
+// reload is the outcome of a reload's job.
+type reload struct {
+	// bookmark is the user's place for as long as the driver stays at reached, which may fall short of it.
+	bookmark watch.Bookmark
+	reached  player.Position
+	script   *drive.Script
+	// changedStep is the first step that differs. It is 0 if none does, and numSteps+1 if steps are
+	// missing at the end.
+	changedStep, numSteps int
+	// stoppedBefore is the statement that the reload has not passed, or nil.
+	stoppedBefore *watch.Effect
+}
+
+func seekerOf(d *drive.Driver) player.Seeker { return d.Player().(player.Seeker) }
+
+// bookmarkOf returns the position of a driver in its script.
+func bookmarkOf(d *drive.Driver) watch.Bookmark {
+	return watch.Bookmark{Outline: seekerOf(d).Outline(), Position: seekerOf(d).Position()}
+}
+
+// readFile reads the files of the running job. The script gets those of its own version, so that a broken
+// save cannot reach it. What the user types gets those on the disk.
+func (r *reloader) readFile(path string) ([]byte, error) {
+	if d := r.m.driver; d.Script() == r.shown.Script && !seekerOf(d).IsOffScript() {
+		return r.shown.ReadFile(path)
+	}
+	return session.ReadScript(path)
+}
+
+// update follows every message. It reports a finished reload in news, and starts the next one if it can.
+func (r *reloader) update(news *string) (cmd tea.Cmd) {
+	m := r.m
+	if r.isReloading && !m.isDriverAhead() {
+		r.isReloading = false
+		*news = r.describeChange()
+		if effect := r.latest.stoppedBefore; effect != nil {
+			m.pause()
+			m.notice = describeStop(effect)
+		}
+	}
+	switch {
+	case r.pending == nil:
+	case r.pending.Err != nil:
+		r.setObstacle("not reloaded: " + r.pending.Err.Error())
+	case r.pending.Equal(r.shown) && m.questions.script == r.shown.Script:
+		r.pending = nil
+		r.setObstacle("")
+		*news = "the edit is undone: no step has changed"
+	case m.load != nil:
+		r.setObstacle("the reload waits for the LOAD to end: esc stops it")
+	case !m.isDriverAhead():
+		r.setObstacle(r.describeWait())
+		if r.obstacle == "" {
+			*news = ""
+			cmd = r.start()
+		}
+	}
+	// The footer takes over from the notice, which the next key removes.
+	m.uiState.FooterNotice = cmp.Or(onlyIf(m.notice != r.obstacle, r.obstacle), *news)
+	return cmd
+}
+
+// setObstacle shows a new obstacle as the notice, unless a dialog has that row.
+func (r *reloader) setObstacle(text string) {
+	m := r.m
+	text = lang.Escape(text)
+	if text != r.obstacle && !m.hasDialog() {
+		m.notice = text
+		m.updateFeedback()
+	}
+	r.obstacle = text
+}
+
+func (m *model) hasDialog() bool { return m.quitDialog.isOpen || m.singleKeys.killDialog.isOpen() }
+
+// describeWait says which work of the user a reload would discard, or returns "".
+func (r *reloader) describeWait() string {
+	d, launch := r.m.driver, r.m.world.launch
+	from, _ := launch.originOf(d.Script())
+	switch {
+	case !from.isSameFile(launch.main):
+		return "the reload waits for you to return: type LESSON " + lang.Quote(r.path)
+	case seekerOf(d).IsOffScript():
+		key := ifElse(d.Scripted(), "u", "B")
+		return "the reload waits for you to undo what you have typed: press " +
+			onlyIf(r.m.isEditing(), "esc, then ") + key
+	}
+	return ""
+}
+
+// start replaces the driver with one for the pending version, and submits the job that seeks.
+func (r *reloader) start() tea.Cmd {
+	m, edited := r.m, r.pending
+	r.pending = nil
+	sess, err := session.New(r.config)
+	if err != nil {
+		m.notice = lang.Escape("not reloaded: " + err.Error())
+		return nil
+	}
+	old, oldVersion, previous := m.driver, r.shown, r.latest
+	outcome := &reload{script: edited.Script}
+	r.shown = edited
+	r.latest = outcome
+	r.isReloading = true
+	m.replaceDriver(drive.New(sess, edited.Script))
+	return m.submit(func(d *drive.Driver) error {
+		here, outline := bookmarkOf(old), watch.Outline(seekerOf(d).Outline())
+		bookmark := here
+		hasStayed := previous != nil && previous.script == old.Script() && previous.reached == here.Position
+		if hasStayed {
+			bookmark = previous.bookmark
+		}
+		var target player.Position
+		target, outcome.bookmark = bookmark.Find(outline, here.IsAtEnd())
+		steps := edited.StepDigests(outline)
+		outcome.numSteps = len(steps)
+		outcome.changedStep = firstChangedStep(oldVersion.StepDigests(here.Outline), steps)
+		return outcome.seek(d, outline, target, edited.Effect)
+	})
+}
+
+// seek goes to target, or to the step before effect, which may be nil, if that is earlier.
+func (r *reload) seek(d *drive.Driver, outline watch.Outline, target player.Position, effect *watch.Effect) error {
+	// Without a watcher, a LOAD runs at once.
+	d.Sessions().Watch(nil)
+	step := outline.StepAt(target)
+	isBlocked := effect != nil && outline[effect.Index].Step <= step
+	if isBlocked {
+		step = outline[effect.Index].Step - 1
+	} else if target.IsInside {
+		step--
+	}
+	err := d.Seek(step)
+	if err == nil && d.Failed() == nil && !d.Stopped() {
+		if isBlocked {
+			r.stoppedBefore = effect
+		} else if target.IsInside {
+			seekerOf(d).SeekEvent(target)
+		}
+	}
+	r.reached = seekerOf(d).Position()
+	return err
+}
+
+// firstChangedStep returns the number of the first step that differs, or 0.
+func firstChangedStep[T comparable](old, edited []T) int {
+	for i := range max(len(old), len(edited)) {
+		if i >= min(len(old), len(edited)) || old[i] != edited[i] {
+			return i + 1
+		}
+	}
+	return 0
+}
+
+// replaceDriver makes the model show another run. It keeps what the user is typing, and has selected.
+func (m *model) replaceDriver(d *drive.Driver) {
+	m.driver = d
+	m.world.Sessions = d.Sessions()
+	d.Player().HoldClock(m.isClockHeld)
+	// The detectors could return to a place in the old run, which the overlays describe too.
+	m.singleKeys.detector.reset()
+	m.sessionName.reset()
+	m.closeCoveringOverlays()
+	m.singleKeys.killDialog.close()
+	m.quitDialog.isOpen = false
+	m.notice = ""
+}
+
+func (r *reloader) describeChange() string {
+	name, latest := lang.Escape(filepath.Base(r.path)), r.latest
+	switch {
+	case latest.changedStep == 0:
+		return "reloaded " + name + ": no step has changed"
+	case latest.changedStep > latest.numSteps:
+		return fmt.Sprintf("reloaded %s: it now ends after step %d", name, latest.numSteps)
+	}
+	return fmt.Sprintf("reloaded %s: the first change is in step %d", name, latest.changedStep)
+}
+
+func describeStop(effect *watch.Effect) string {
+	action := "writes a file"
+	switch effect.Stmt.Node.(type) {
+	case lang.Quit:
+		action = "quits"
+	case lang.Enlist:
+		action = "calls another process"
+	}
+	return lang.Escape(fmt.Sprintf("the reload stops before %s in line %d of %s, which %s: space runs it",
+		lang.Keyword(effect.Stmt.Node), effect.Stmt.Pos.Line, filepath.Base(effect.File), action))
+}
