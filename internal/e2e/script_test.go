@@ -215,7 +215,10 @@ func run(t *testing.T, o repl.Options, stdin string) runResult {
 		return f
 	}
 	o.Stdin, o.Stdout, o.Stderr = open("in", stdin), open("out", ""), open("err", "")
-	o.Colour, o.LookupEnv = repl.ColourNever, func(string) (string, bool) { return "", false }
+	o.Colour = repl.ColourNever
+	if o.LookupEnv == nil {
+		o.LookupEnv = func(string) (string, bool) { return "", false }
+	}
 	o.Explore, o.Lessons = explore.Statement, scripts.Lessons
 	code := repl.Run(&o)
 	read := func(f *os.File) string {

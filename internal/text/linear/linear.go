@@ -75,7 +75,7 @@ var OfDiagram, OfLoad func(picture any) string
 
 // Sentence returns s with a full stop, unless it has its end mark already.
 func Sentence(s string) string {
-	if strings.HasSuffix(s, ".") || strings.HasSuffix(s, "?") {
+	if strings.HasSuffix(s, ".") || strings.HasSuffix(s, "?") || strings.HasSuffix(s, ":") {
 		return s
 	}
 	return s + "."
