@@ -25,6 +25,7 @@ import (
 	"conclave/internal/sessionapi/crashreport"
 	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/text/linear"
 	"conclave/repl"
 	"conclave/repl/command"
 	"conclave/repl/lang"
@@ -134,6 +135,9 @@ func (flags *dashFlags) run(o *repl.Options, args []string) int {
 	}
 	if err := checkStep(flags.step, w.Script); err != nil {
 		return command.Usage(o, "dash", "%v", err)
+	}
+	if linear.IsRequested(o.LookupEnv) {
+		fmt.Fprintln(o.Stderr, "conclave: the dashboard is a picture. For a screen reader, use conclave lesson.")
 	}
 	if isDumb := terminal.IsPlain(o.LookupEnv); isDumb {
 		fmt.Fprintln(o.Stderr, "conclave: "+errDumbTerminal.Error())

@@ -31,3 +31,9 @@ func TestPromptForAScreenReader(t *testing.T) {
 	}
 	s.Typed("GET a\r").Expect("\r\n1\r\n").Typed("\x04").Ends(0)
 }
+
+func TestDashNamesTheLessonsForAScreenReader(t *testing.T) {
+	t.Parallel()
+	s := repltest.NewScreen(t, []string{"CONCLAVE_HISTORY=", linear.Variable + "=1"}, []string{"dash", "transfer"})
+	s.Start().Expect("conclave lesson").Expect(repltest.AltOn).Expect("step 0 of").Typed("q").Ends(0)
+}

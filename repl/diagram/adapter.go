@@ -35,6 +35,7 @@ type itemFacts struct {
 	effect     sequence.Effect
 	isUnforced bool // it is a synced record for which nothing has waited
 	isRepeats  bool // it counts repeated messages
+	isMajority bool // it notes that a Raft entry is on a majority of the replicas
 	hasLongKey bool // some of its labels differ only in the width of their keys
 }
 
@@ -48,6 +49,7 @@ func itemOf(e *sequence.Event) Item {
 			effect:     e.Effect,
 			isUnforced: e.Kind == sequence.Synced && e.IsUnforced,
 			isRepeats:  e.Kind == sequence.RepeatCount,
+			isMajority: e.IsMajority,
 			hasLongKey: e.HasLongKey,
 		},
 	}

@@ -94,6 +94,8 @@ func (n *narrator) describe(item *Item) string {
 		return node + " writes " + label + " to its log, not forced"
 	case item.Kind == Synced:
 		return node + " forces " + label + " to its log"
+	case item.facts().isMajority:
+		return "The entry of " + node + " is now on a majority of the replicas"
 	case item.Kind == kindCommitPoint:
 		return node + " reaches the commit point"
 	case item.Kind == Crash && item.Type != "":
