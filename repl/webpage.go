@@ -9,6 +9,7 @@ import (
 	"conclave/internal/course/webpage"
 	"conclave/internal/explain/why"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/text/linear"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
 	"conclave/repl/session"
@@ -143,7 +144,10 @@ func (p *pageLesson) handleResult(res *session.Result) bool {
 	case lang.Ask:
 		p.ask(st, res.Line)
 	default:
-		text := strings.TrimSpace(string((&Text{}).Append(nil, res)))
+		// The panel repeats the result for a screen reader.
+		printer := new(Text)
+		linear.SetMode(printer, true)
+		text := strings.TrimSpace(string(printer.Append(nil, res)))
 		p.view.Results = append(p.view.Results, res.Session+" ran "+res.Statement+": "+text)
 		return false
 	}

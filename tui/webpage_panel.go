@@ -9,6 +9,7 @@ import (
 	"conclave/internal/course/quiz"
 	"conclave/internal/course/syllabus"
 	"conclave/internal/course/webpage"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
@@ -139,13 +140,19 @@ func sentence(clauses ...string) string {
 	return strings.TrimSuffix(strings.TrimSpace(strings.Join(clauses, ", ")), ".") + "."
 }
 
-// describeResults returns the results of the latest step, the waiting sessions, the alarms and a
-// note. An Answer is the short form of a result, such as "committed @7".
+// describeResults returns the results of the latest step, its pictures and tables, the waiting
+// sessions, the alarms, the warnings and a note. An Answer is the short form of a result, such as "committed @7".
 func describeResults(s *scene.Scene, note string) (list []string) {
+	facts := detail.FactsOf(&s.Step)
 	for _, r := range s.Step.Results {
 		// Results also has the results of earlier steps.
 		if r.IsNew {
 			list = append(list, sentence(r.Session+" ran "+r.Statement+": "+r.Answer, r.Detail))
+		}
+	}
+	for _, r := range facts.NewResults {
+		if linear.Of(r) != nil && !slices.Contains(s.Step.Tables, r) {
+			list = append(list, describeText(r)...)
 		}
 	}
 	for _, r := range s.Step.Tables {
@@ -158,7 +165,14 @@ func describeResults(s *scene.Scene, note string) (list []string) {
 		}
 	}
 	for _, alarm := range s.Alarms {
-		list = append(list, sentence(alarm.Words))
+		list = append(list, sentence(linear.Apply(alarm.Words, facts.AlarmPictures)))
+	}
+	// The failures of a paste are among the warnings.
+	for _, warning := range facts.Warnings {
+		list = append(list, sentence("Warning: "+warning))
+	}
+	if facts.Fix != "" {
+		list = append(list, "Fix: "+facts.Fix)
 	}
 	if s.Notice != "" || note != "" {
 		list = append(list, sentence(s.Notice, note))
@@ -166,23 +180,34 @@ func describeResults(s *scene.Scene, note string) (list []string) {
 	return list
 }
 
+// describedWidth is the width of a line of text, and of a value, in the description of a result.
+const describedWidth = 200
+
 // describeTable returns the first rows of a result with the names of their columns, or else its
 // text.
 func describeTable(r *result.Result) (list []string) {
 	const maxRows = 20
-	const width = 200 // of a value, or of a line of text
-	if r.Rows == nil {
-		return []string{strings.Join(screen.ResultLines(r, width), "\n")}
+	if r.Rows == nil || linear.Of(r) != nil {
+		return describeText(r)
 	}
 	for i := range min(len(r.Rows.Rows), maxRows) {
-		var cells []string
-		for j, value := range r.Rows.Values(i) {
-			cells = append(cells, r.Rows.Columns[j].Name+" "+phrase.Cut(value, width))
-		}
-		row := fmt.Sprintf("Row %d of %d: %s", i+1, len(r.Rows.Rows), sentence(cells...))
-		list = append(list, row)
+		row := &result.Result{Stmt: r.Stmt, Status: r.Status, Rows: &result.Table{
+			Columns: r.Rows.Columns, Rows: r.Rows.Rows[i : i+1],
+		}}
+		cells := phrase.Cut(screen.LinearLines(row, describedWidth)[0], describedWidth*len(r.Rows.Columns))
+		list = append(list, fmt.Sprintf("Row %d of %d: %s", i+1, len(r.Rows.Rows), cells))
 	}
 	return list
+}
+
+// describeText returns the output of a result as linear text, in which a picture is sentences.
+func describeText(r *result.Result) []string {
+	const maxLines = 200
+	lines := screen.LinearLines(r, describedWidth)
+	if numOmitted := len(lines) - maxLines; numOmitted > 0 {
+		lines = append(lines[:maxLines], "Not read: "+phrase.Count(numOmitted, "more line")+".")
+	}
+	return []string{strings.Join(lines, "\n")}
 }
 
 // describeNodes returns a paragraph for each node.

@@ -76,6 +76,7 @@ func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool
 	if isTooEarly || b.isOutdatedByFault(txn) {
 		return alarm, false
 	}
+	b.alarmPictures = append(b.alarmPictures, a.Alternatives...)
 	alarm = scene.Alarm{Words: a.Summary, Tone: diagram.Doubt, AccountOf: txn}
 	switch {
 	case isPrepared:

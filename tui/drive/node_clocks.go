@@ -7,6 +7,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/explain/timeaxis"
+	"conclave/internal/text/linear"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
 	"conclave/tui/internal/detail"
@@ -79,9 +80,12 @@ func (b *sceneBuilder) addNodeClockAlarms(list *alarmList) {
 		}
 		if axis := timeaxis.Of(v); axis != "" && !hasAxis[v.Txn] {
 			hasAxis[v.Txn] = true
+			words := timeaxis.Sentences(v)
 			if v.EventKind() == engine.TraceCommitWait && !isStillWaiting {
 				axis = timeaxis.OfEndedWait(v)
+				words = timeaxis.SentencesOfEndedWait(v)
 			}
+			b.alarmPictures = append(b.alarmPictures, linear.Alternative{Drawing: axis, Words: words})
 			list.add(diagram.Doubt, "%s", axis)
 		} else if format := resolutions[v.EventKind()]; format != "" {
 			list.add(diagram.Doubt, format, v.Node, formatData(v.Key()), b.name(v.Txn))

@@ -8,6 +8,7 @@ import (
 	"conclave/engine"
 	"conclave/internal/explain/sequence"
 	"conclave/internal/sessionapi/play"
+	"conclave/internal/text/linear"
 	"conclave/repl/load"
 	"conclave/repl/session"
 	"conclave/tui/internal/detail"
@@ -63,6 +64,7 @@ func (b *sceneBuilder) build() *scene.Scene {
 		s.Offered = baseName(d.lessonToReplay.Name)
 	}
 	s.Alarms = b.alarms(s.Nodes)
+	detail.FactsOf(&s.Step).AlarmPictures = b.alarmPictures
 	b.addAccount(s)
 	b.addWarnings(s)
 	// Other programs can build scenes too.
@@ -128,6 +130,9 @@ type sceneBuilder struct {
 	clients       []session.ClientView
 	partitions    [][]string // the nodes on each side of a network partition
 	isLoadRunning bool       // the scene is a glimpse into the middle of a LOAD
+
+	// alarmPictures has the words for the time axes and the wait-for cycles that alarms draw.
+	alarmPictures []linear.Alternative
 
 	// caption is the driver's caption, or nil if accountReplacesCaption.
 	caption []string

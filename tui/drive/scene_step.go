@@ -98,6 +98,7 @@ func (b *sceneBuilder) step(s *scene.Scene) detail.Step {
 		step.Omitted = max(d.numStepResults-len(d.recentResults), 0)
 	}
 	b.addResults(&step)
+	detail.FactsOf(&step).NewResults = lastN(b.driver.recentResults, b.driver.numStepResults)
 	for _, c := range b.clients {
 		if len(c.Waits) > 0 {
 			step.Waiting = append(step.Waiting, c.Name)

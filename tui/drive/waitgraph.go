@@ -9,6 +9,7 @@ import (
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol"
 	"conclave/internal/sessionapi/waitfor"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
 )
@@ -326,7 +327,9 @@ func describeRules(victims []*engine.TraceView, name func(txn uint64) string) (r
 // describeDeadlock names a cycle and its victim: "deadlock: T1 → T2 → T1; T2 is the victim".
 func (b *sceneBuilder) describeDeadlock(v *engine.TraceView) string {
 	cycle := b.names(rivalsOf(v))
-	path := strings.Join(append(cycle, cycle[0]), " → ")
+	cycle = append(cycle, cycle[0])
+	path := strings.Join(cycle, " → ")
+	b.alarmPictures = append(b.alarmPictures, linear.Alternative{Drawing: path, Words: linear.WaitChain(cycle)})
 	return "deadlock: " + path + "; " + b.name(v.Txn) + " is the victim"
 }
 

@@ -203,6 +203,26 @@ test("keys work after a click on the panel, and a double click on Next skips no 
   await says("Step 4 of");
 });
 
+test("AltGr types its character after a click on the panel, and a diagram is announced as sentences", async () => {
+  const { page, says, shows } = await visit("#run=dash+in-doubt+--step+1");
+  await says("Step 1 of");
+  await page.keyboard.type(":PUT mail");
+  await shows("PUT mail");
+  // These are the events of AltGr and Q on a German keyboard: on Windows, and on Linux.
+  const devTools = await page.context().newCDPSession(page);
+  const ctrlAndAlt = 3;
+  for (const modifiers of [ctrlAndAlt, 0]) {
+    await page.click("#title");
+    const key = { key: "@", code: "KeyQ", windowsVirtualKeyCode: 81, modifiers };
+    await devTools.send("Input.dispatchKeyEvent", { type: "rawKeyDown", ...key });
+    await devTools.send("Input.dispatchKeyEvent", { type: "char", text: "@", ...key });
+    await devTools.send("Input.dispatchKeyEvent", { type: "keyUp", ...key });
+  }
+  await shows("PUT mail@@");
+  await page.keyboard.type(" 1; DIAGRAM\n");
+  await page.locator("#announcement", { hasText: "client to n" }).waitFor({ state: "attached" });
+});
+
 test("a result stays in view at 200 % zoom, and so does the task above a phone's keyboard", async () => {
   const zoomed = await visit(writeSkew, { viewport: { width: 640, height: 300 } });
   await zoomed.shows("kv>");

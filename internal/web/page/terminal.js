@@ -158,6 +158,18 @@ function shareWheel(/** @type {WheelEvent} */ event) {
 }
 
 /**
+ * Reports whether a key types a character, such as @, with AltGr or with the Option key of a Mac. Windows may
+ * report AltGr as Ctrl and Alt, which with a letter or a digit are a shortcut.
+ * @param {KeyboardEvent} event
+ */
+function isThirdLevel(event) {
+  const { key, altKey, ctrlKey, metaKey } = event;
+  const isOption = altKey && !ctrlKey && navigator.platform.startsWith("Mac");
+  const hasModifier = event.getModifierState("AltGraph") || isOption || (altKey && ctrlKey);
+  return hasModifier && !metaKey && /^[^a-z\d]$/i.test(key);
+}
+
+/**
  * Gives the terminal the keys that the user presses after a click elsewhere on the page. The click itself
  * leaves the focus alone, so that the panel's text can be selected and copied.
  */
@@ -171,6 +183,12 @@ function takeStrayKeys() {
       !target.closest("input, textarea, dialog, #notice"));
     const isShortcut = event.ctrlKey || event.metaKey || event.altKey;
     const isInput = key.length === 1 || /^(Arrow|Page|Enter|Escape|Backspace)/.test(key);
+    if (isStray && isThirdLevel(event)) {
+      terminal.focus();
+      terminal.input(key);
+      event.preventDefault();
+      return;
+    }
     if (!isStray || isShortcut || !isInput) return;
     terminal.focus(); // the keypress event then goes there too
     if (!terminal.textarea?.dispatchEvent(new KeyboardEvent("keydown", event))) event.preventDefault();

@@ -4,7 +4,9 @@ import (
 	"conclave/internal/explain/sequence"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
+	"conclave/internal/text/linear"
 	"conclave/repl/diagram"
+	"conclave/repl/result"
 )
 
 // Voter is a node's participant in a transaction.
@@ -61,6 +63,11 @@ type Facts struct {
 	Stop string
 	// ShorterStops has other wordings of Stop for a narrow screen, longest first.
 	ShorterStops []string
+
+	// NewResults has the results of the latest step, from which the web page words their pictures.
+	NewResults []*result.Result
+	// AlarmPictures has the words for the pictures within the alarms.
+	AlarmPictures []linear.Alternative
 
 	Warnings []string // of the latest line or step
 	Fix      string   // the line that corrects the latest mistake, or ""

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"conclave/internal/draw/timeline"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 	"conclave/repl"
 	"conclave/repl/lang"
@@ -183,6 +184,17 @@ func (p *painter) tableLines(r *result.Result, w int) []displayLine {
 
 // ResultLines returns the lines that the prompt would print for r, without the remarks around them.
 func ResultLines(r *result.Result, width int) []string {
+	return printedLines(&repl.Text{Width: func() int { return width }}, r)
+}
+
+// LinearLines is like ResultLines, but has sentences in place of pictures and tables, for a screen reader.
+func LinearLines(r *result.Result, width int) []string {
+	printer := &repl.Text{Width: func() int { return width }}
+	linear.SetMode(printer, true)
+	return printedLines(printer, r)
+}
+
+func printedLines(printer *repl.Text, r *result.Result) []string {
 	plain := *r
 	plain.Notes = nil
 	if !detail.HasWarningsInReport(r) {
@@ -190,8 +202,7 @@ func ResultLines(r *result.Result, width int) []string {
 	}
 	plain.By = ""
 	plain.Resumed = false
-	t := repl.Text{Width: func() int { return width }}
-	return strings.Split(strings.TrimRight(string(t.Append(nil, &plain)), "\n"), "\n")
+	return strings.Split(strings.TrimRight(string(printer.Append(nil, &plain)), "\n"), "\n")
 }
 
 // timeline returns the statements of overlapping transactions side by side. Its footer has the
