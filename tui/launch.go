@@ -145,12 +145,7 @@ func (v recordedValue) IsBoolFlag() bool {
 // recordFlags makes the parsing of the flags in set list them in given.
 func recordFlags(set *flag.FlagSet, given *[]givenFlag) {
 	*given = nil
-	set.VisitAll(func(f *flag.Flag) {
-		// The command line's parser treats --help specially, by its type.
-		if f.Name != "help" {
-			f.Value = recordedValue{f.Value, f.Name, given}
-		}
-	})
+	set.VisitAll(func(f *flag.Flag) { f.Value = recordedValue{f.Value, f.Name, given} })
 }
 
 // clusterFlags configure the cluster, which LESSON replaces.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	tea "github.com/charmbracelet/bubbletea"
 
@@ -11,6 +12,7 @@ import (
 	"conclave/repl/session"
 	"conclave/tui/drive"
 	"conclave/tui/internal/player"
+	"conclave/tui/internal/screen"
 	"conclave/tui/internal/watch"
 )
 
@@ -78,15 +80,17 @@ func (r *reloader) update(news *string) (cmd tea.Cmd) {
 	case r.pending.Equal(r.shown) && m.questions.script == r.shown.Script:
 		r.pending = nil
 		r.setObstacle("")
-		*news = "the edit is undone: no step has changed"
+		*news = shortName(r.path) + " matches the screen again"
 	case m.load != nil:
 		r.setObstacle("the reload waits for the LOAD to end: esc stops it")
 	case !m.isDriverAhead():
 		r.setObstacle(r.describeWait())
 		if r.obstacle == "" {
-			*news = ""
 			cmd = r.start()
 		}
+	}
+	if r.isReloading {
+		*news = "reloading " + shortName(r.path) + "…"
 	}
 	// The footer takes over from the notice, which the next key removes.
 	m.uiState.FooterNotice = cmp.Or(onlyIf(m.notice != r.obstacle, r.obstacle), *news)
@@ -190,17 +194,19 @@ func (m *model) replaceDriver(d *drive.Driver) {
 	m.driver = d
 	m.world.Sessions = d.Sessions()
 	d.Player().HoldClock(m.isClockHeld)
-	// The detectors could return to a place in the old run, which the overlays describe too.
+	// The detectors could return to a place in the old run.
 	m.singleKeys.detector.reset()
 	m.sessionName.reset()
-	m.closeCoveringOverlays()
+	// The other overlays have a copy of a part of the old run.
+	keptKinds := []screen.Kind{screen.HelpKeys, screen.AllScript, screen.AllResults}
+	*m.overlays = slices.DeleteFunc(*m.overlays, func(o screen.Overlay) bool { return !slices.Contains(keptKinds, o.Kind) })
 	m.singleKeys.killDialog.close()
 	m.quitDialog.isOpen = false
 	m.notice = ""
 }
 
 func (r *reloader) describeChange() string {
-	name, latest := lang.Escape(filepath.Base(r.path)), r.latest
+	name, latest := shortName(r.path), r.latest
 	switch {
 	case latest.changedStep == 0:
 		return "reloaded " + name + ": no step has changed"

@@ -8,6 +8,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"conclave/internal/text/phrase"
 	"conclave/internal/text/textfile"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -145,9 +146,11 @@ func (w *watchModel) describeChange(source []byte) string {
 	if !from.isSameFile(world.launch.main) || bytes.Equal(source, script.Source()) {
 		return ""
 	}
-	news := lang.Escape(filepath.Base(w.files.path)) + " has changed"
-	if world.hasDataDir {
-		return news + ": --watch reloads it, without --data"
-	}
-	return news + ": start with --watch to reload it"
+	return shortName(w.files.path) + " has changed: --watch would reload it" + onlyIf(world.hasDataDir, ", without --data")
+}
+
+// shortName returns a name for a file that leaves room for a sentence in the footer of 80 columns.
+func shortName(path string) string {
+	const maxWidth = 24
+	return phrase.Cut(lang.Escape(filepath.Base(path)), maxWidth)
 }

@@ -125,6 +125,18 @@ func TestWatchStaysInsideAStatement(t *testing.T) {
 	}
 }
 
+func TestWatchClosesTheLogOfTheOldRun(t *testing.T) {
+	l := newAuthorShell(t, "CLUSTER NODES 5\nPUT zoe 1\nGET zoe\n")
+	l.run("conclave dash --watch talk.kv --step 2")
+	l.shows("step 2 of 3")
+	l.Type("5\r")
+	l.shows("log of n5")
+	l.save("talk.kv", "CLUSTER NODES 1\nPUT zoe 1\nGET zoe\n")
+	l.shows("step 2 of 3", "n1", "zoe=1", "the first change is in step 1")
+	l.Type("\r ")
+	l.shows("step 3 of 3")
+}
+
 func TestWatchFollowsNestedFiles(t *testing.T) {
 	l := newAuthorShell(t, "SAY setup\nSOURCE parts/outer.kv\nGET ann\nSAY last\n")
 	l.save("parts/outer.kv", "SOURCE inner.kv\n")
