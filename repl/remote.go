@@ -273,7 +273,7 @@ func (r *remoteRunner) noteSilence() {
 }
 
 func (r *remoteRunner) display() remote.Display {
-	d := remote.Display{HasColour: r.text.Style.hasColour(), IsLinear: r.text.isLinear()}
+	d := remote.Display{HasColour: r.text.Style.hasColour(), IsLinear: r.text.isLinear(), IsASCII: r.text.isASCII()}
 	d.Term, _ = r.opts.LookupEnv("TERM")
 	d.ColorTerm, _ = r.opts.LookupEnv("COLORTERM")
 	if r.text.Width != nil {

@@ -15,6 +15,7 @@ import (
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/text/ascii"
 	"conclave/internal/text/linear"
 	"conclave/internal/text/progress"
 	"conclave/repl/internal/lessoncmd"
@@ -85,6 +86,8 @@ func newRunner(o *Options) *runner {
 	}
 	r.text = &Text{}
 	linear.SetMode(r.text, linear.IsRequested(o.LookupEnv))
+	isASCII, _ := ascii.Setting(o.LookupEnv)
+	ascii.SetMode(r.text, isASCII)
 	if tty.UsesColour(string(o.Colour), r.out.isTerminal, o.LookupEnv) {
 		palette.Attach(&r.text.Style, palette.For(o.LookupEnv))
 	}

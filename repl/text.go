@@ -31,6 +31,7 @@ type Text struct {
 	Timing bool       // set by TIMING ON
 	tight  bool       // separate table columns by one space instead of two
 
+	symbolMode
 	linearMode
 	// captionHeading is the caption that may head a table of captions. It is kept only in linear mode.
 	captionHeading []captionCell
@@ -52,6 +53,9 @@ type label struct {
 func (t *Text) Append(dst []byte, r *session.Result) []byte {
 	if t.isLinear() {
 		r = withoutPictures(r)
+	}
+	if t.isASCII() {
+		r = withASCIISymbols(r)
 	}
 	if hasWarningsFirst(r) {
 		return t.appendResult(append(t.appendWarnings(dst, r), '\n'), r)

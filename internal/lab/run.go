@@ -16,6 +16,7 @@ import (
 	"conclave/internal/lab/wire"
 	"conclave/internal/osfile/signals"
 	"conclave/internal/osfile/userfile"
+	"conclave/internal/text/ascii"
 	"conclave/internal/text/phrase"
 	"conclave/internal/text/progress"
 	"conclave/repl"
@@ -178,9 +179,9 @@ func (r *runner) showEnd(results []check.Result) {
 	case results[failed].Failure.CannotRun:
 		fmt.Fprint(r.out.Stderr, report.Stage(results[failed]))
 	case r.isGrading():
-		r.show("\n" + report.Stage(results[failed]))
+		r.show("\n" + ascii.ReplaceIfOn(r.out.LookupEnv, report.Stage(results[failed])))
 	default:
-		r.show(report.Stage(results[failed]))
+		r.show(ascii.ReplaceIfOn(r.out.LookupEnv, report.Stage(results[failed])))
 	}
 }
 

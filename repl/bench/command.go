@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/internal/text/ascii"
 	"conclave/internal/text/phrase"
 	"conclave/internal/text/progress"
 	"conclave/repl"
@@ -99,7 +100,7 @@ func (b *benchCmd) run(o *repl.Options, args []string) int {
 			code = exitInterrupted
 		}
 	})
-	text := out.text()
+	text := ascii.ReplaceIfOn(o.LookupEnv, out.text())
 	if b.asJSON {
 		text = out.json()
 	}

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"conclave/internal/text/ascii"
 	"conclave/internal/text/synonym"
 	"conclave/internal/text/version"
 	"conclave/repl"
@@ -227,7 +228,7 @@ func (t *Table) helpOnTopic(o *repl.Options, words []string) int {
 		return Usage(o, "", "unknown command or topic %s%s", strings.Join(words, " "), Near(words[0], lang.Topics()))
 	}
 	text, _ := lang.Help(topic)
-	return o.Print(text + "\n")
+	return o.Print(ascii.ReplaceIfOn(o.LookupEnv, text) + "\n")
 }
 
 // parseTopic returns the argument of the statement HELP with the given words, or "" if HELP refuses them.

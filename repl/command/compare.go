@@ -8,6 +8,7 @@ import (
 
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/text/ascii"
 	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 	"conclave/internal/text/synonym"
@@ -156,6 +157,8 @@ func (c *comparison) print(o *repl.Options, statement string) int {
 func printResult(o *repl.Options, r *session.Result) int {
 	text := new(repl.Text)
 	linear.SetMode(text, linear.IsRequested(o.LookupEnv))
+	isASCII, _ := ascii.Setting(o.LookupEnv)
+	ascii.SetMode(text, isASCII)
 	var printer repl.Printer = text
 	if o.JSON {
 		printer = repl.JSON{}

@@ -22,7 +22,7 @@ func (c *Command) flags(o *repl.Options) *flag.FlagSet {
 		f.Bool("version", false, "print the version")
 	}
 	common := commonFlags{o}
-	f.Func("color", "`WHEN` to use colour: auto (default), always or never", common.setColour)
+	f.Func("color", "`WHEN` to colour: auto (default, heeds NO_COLOR), always, never", common.setColour)
 	if c.Cluster {
 		f.Func("nodes", "`N` nodes, from 1 to 99 (default 3)", common.setNodes)
 		f.Func("replicas", "`N` replicas of each range: 1, 3, 5, ... (default 1)", common.setReplicas)

@@ -6,6 +6,7 @@ import (
 
 	"conclave/internal/course/quiz"
 	"conclave/internal/course/syllabus"
+	"conclave/internal/text/ascii"
 	"conclave/internal/text/flagvalue"
 	"conclave/repl"
 	"conclave/repl/internal/lessoncmd"
@@ -19,7 +20,7 @@ func Scripts() *Command {
 	return &Command{
 		Help: `conclave: a whole transactional cluster in one process. At its prompt, try HELP.
   conclave [NAME ... | < FILE]  open the prompt, or run .kv files or lessons`,
-		Tail: `Environment: CONCLAVE_ACCESSIBLE CONCLAVE_HISTORY CONCLAVE_EDITOR_MODE NO_COLOR
+		Tail: `Env: CONCLAVE_ACCESSIBLE, CONCLAVE_ASCII, CONCLAVE_HISTORY, CONCLAVE_EDITOR_MODE
 Exit code: 0 ok, 1 failure, 2 bad usage or script, 130 Ctrl-C, 141 closed pipe`,
 		Cluster: true,
 		Data:    true,
@@ -84,7 +85,8 @@ the same way.`,
 				return Usage(o, "lesson", "lesson takes one lesson, not %d", len(args))
 			}
 			if name := strings.Join(args, ""); syllabus.IsList(name) {
-				return o.Print(quiz.OpenProgress(o.LookupEnv).List(lesson.Course(o.Lessons), name))
+				list := quiz.OpenProgress(o.LookupEnv).List(lesson.Course(o.Lessons), name)
+				return o.Print(ascii.ReplaceIfOn(o.LookupEnv, list))
 			}
 			l, err := lesson.Open(o.Lessons, args[0], session.ReadScript)
 			if err != nil {

@@ -11,6 +11,7 @@ import (
 	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sql/conn"
 	"conclave/internal/sql/sqlerr"
+	"conclave/internal/text/ascii"
 	"conclave/internal/text/linear"
 	"conclave/internal/verdict"
 	"conclave/repl"
@@ -42,6 +43,7 @@ func (o *terminalOutput) prepare(request *remote.Request) {
 	}
 	o.display = d
 	linear.SetMode(&o.printer, d.IsLinear)
+	ascii.SetMode(&o.printer, d.IsASCII)
 	o.printer.Width = nil
 	if d.Width > 0 {
 		o.printer.Width = func() int { return min(d.Width, maxWidth) }

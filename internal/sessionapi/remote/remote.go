@@ -86,6 +86,8 @@ type Display struct {
 	Term, ColorTerm string
 	// IsLinear asks for pictures and tables as sentences.
 	IsLinear bool `json:",omitempty"`
+	// IsASCII asks for ASCII characters in place of the symbols of pictures.
+	IsASCII bool `json:",omitempty"`
 }
 
 // Reply is a message of the server. Its texts are escaped.

@@ -65,13 +65,14 @@ func startsNewCluster(s string) bool {
 }
 
 // isSimple reports whether r is known to take one cell and never combine: printable ASCII, box
-// drawing and a few symbols.
+// drawing and conclave's other symbols. These keep their cell even with RUNEWIDTH_EASTASIAN, which widens
+// them for package ansi, because package ascii then replaces each by one character.
 func isSimple(r rune) bool {
 	if r < 0x7f {
 		return r >= ' '
 	}
 	switch r {
-	case '✗', '✓', '⋮', '…', '←', '→', '↑', '↓', '·', '–':
+	case '✗', '✓', '⋮', '…', '←', '→', '↑', '↓', '↺', '↻', '·', '•', '–', '×', '‖', '“', '”', '»', '§', '≤', '≥':
 		return true
 	}
 	return r >= 0x2500 && r < 0x25fd // box drawing, blocks, and shapes such as ● and ○
