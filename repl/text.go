@@ -293,7 +293,7 @@ func (t *Text) appendCaption(dst []byte, text string, notes []string) []byte {
 		if line != "" {
 			dst = append(dst, "  "...)
 		}
-		dst = append(t.Style.paint(dst, accent, line), '\n')
+		dst = append(t.Style.paint(dst, bold, line), '\n')
 	}
 	return t.appendNotes(dst, notes)
 }

@@ -1,0 +1,22 @@
+package repl
+
+import (
+	"testing"
+
+	"conclave/internal/draw/palette"
+	"conclave/repl/lang"
+	"conclave/repl/session"
+)
+
+// No colour has enough contrast on both white and black for a text of many lines.
+func TestNarrationHasTheDefaultForeground(t *testing.T) {
+	for _, term := range []string{"xterm", "xterm-256color"} {
+		var text Text
+		environment := map[string]string{"TERM": term}
+		palette.Attach(&text.Style, palette.For(func(name string) (string, bool) { return environment[name], true }))
+		got := string(text.Append(nil, &session.Result{Stmt: lang.Say{Text: "Bob pays."}, Status: session.OK}))
+		if want := "  \x1b[1mBob pays.\x1b[0m\n"; got != want {
+			t.Errorf("%s: got %q, want %q", term, got, want)
+		}
+	}
+}
