@@ -49,7 +49,7 @@ func (r *runner) withProgress(res *session.Result) *session.Result {
 	}
 	marked := *res
 	marked.Text = quiz.OpenProgress(r.opts.LookupEnv).List(lesson.Course(r.opts.Lessons), st.Name)
-	linear.Add(&marked, linear.Alternative{Drawing: syllabus.FinishedMark, Words: "finished: "})
+	linear.Add(&marked, syllabus.FinishedMark)
 	return &marked
 }
 

@@ -16,7 +16,8 @@ func TestPromptForAScreenReader(t *testing.T) {
 	t.Parallel()
 	s := repltest.NewScreen(t, []string{"CONCLAVE_HISTORY=", linear.Variable + "=1"}, nil).Start()
 	s.Expect("kv> ").Typed("PUT a").Expect("PUT a").Typed(" 1\r").Expect("committed")
-	s.TypedAt("kv> ", "PAUSE").Expect("press Enter").Typed("\r")
+	s.TypedAt("kv> ", "PAUSE").Expect("press Enter").Typed("GET a\r").Expect("GET a\r\n1\r\n")
+	s.Expect("press Enter").Typed("\r")
 	s.TypedAt("kv> ", "SCAN").Expect("key a; value 1.").Expect("kv> ")
 	if bytes.Contains(s.Wrote(), []byte("\x1b")) || s.Raw() {
 		t.Errorf("the prompt edits its line: %q", s.Wrote())

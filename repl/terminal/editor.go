@@ -41,6 +41,10 @@ type editor struct {
 	// ignoresSuspend makes Ctrl-Z do nothing until the typeahead has been read.
 	ignoresSuspend bool
 
+	// isLineEntered means that a terminal in canonical mode has sent the next line already, after the hint of a pause.
+	// A prompt would then share its line with the result.
+	isLineEntered bool
+
 	drawn    string // what is on the screen, up to the cursor
 	atRowEnd bool   // the line fills its last row, so the cursor is on the next one
 }
@@ -92,7 +96,10 @@ func (t *Terminal) readLine(prompt string) (line inputLine, err error) {
 func (e *editor) readCanonical(prompt string) (string, error) {
 	e.mu.Lock()
 	e.prompt = prompt
-	e.write(prompt)
+	if !e.isLineEntered {
+		e.write(prompt)
+	}
+	e.isLineEntered = false
 	e.mu.Unlock()
 	line, err := e.keys.readLine(alwaysReady)
 	if err != nil {

@@ -99,6 +99,7 @@ func (t *Terminal) More(left string) bool {
 	// Consume the q, but leave any other text for the prompt.
 	_ = t.keys.consume(t.keys.unlessStopped, func(raw []byte) (int, bool) {
 		if len(raw) > 0 && raw[0] == 'q' && !t.plain || string(bytes.TrimRight(raw, "\r\n")) == "q" {
+			t.editor.isLineEntered = false
 			return 1, true
 		}
 		return 0, true
@@ -129,6 +130,7 @@ func (t *Terminal) promptForKey(format string) string {
 		t.write(hint)
 	}
 	t.write(after)
+	t.editor.isLineEntered = t.plain && pressed == typedText
 	t.set(previous)
 	return pressed
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lesson"
 )
@@ -113,7 +114,7 @@ func (l *listing) titles(heading string, lessons []lesson.Lesson) {
 }
 
 // FinishedMark precedes the number of a finished lesson in a list.
-const FinishedMark = "✓"
+var FinishedMark = linear.Alternative{Drawing: "✓", Words: "finished lesson "}
 
 // mark counts a lesson, and returns its mark if it is finished.
 func (l *listing) mark(each lesson.Lesson) string {
@@ -122,5 +123,5 @@ func (l *listing) mark(each lesson.Lesson) string {
 		return ""
 	}
 	l.marks++
-	return FinishedMark
+	return FinishedMark.Drawing
 }
