@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine/internal/inspect"
 	"conclave/engine/internal/scheduler"
+	"conclave/engine/view"
 	"conclave/internal/engineapi/hooktype"
 )
 
@@ -176,6 +177,25 @@ func (c *Cluster) NodeSummary(name string, limits SummaryLimits) (NodeSummary, e
 func (hooks) ReplicaSummary(c *Cluster, node string, l SummaryLimits) (NodeSummary, uint64) {
 	defer lock(c).Unlock()
 	return inspect.ReplicaSummary(schedOf(c), node, l)
+}
+
+// KeyNames returns the keys of all of a node's replicas, in order.
+func (hooks) KeyNames(c *Cluster, node string) []string {
+	defer lock(c).Unlock()
+	return inspect.KeyNames(schedOf(c), node)
+}
+
+// KeysByName returns some keys of a node with all their versions, and the locks on those keys.
+func (hooks) KeysByName(c *Cluster, node string, names []string) ([]KeyView, []LockView) {
+	defer lock(c).Unlock()
+	return inspect.KeysByName(schedOf(c), node, names)
+}
+
+// LongWriteSets returns, by LSN, all writes of each record whose payload lists only some. It reads a
+// node's log from firstLSN on.
+func (hooks) LongWriteSets(c *Cluster, node string, firstLSN uint64) map[uint64]view.List[view.Write] {
+	defer lock(c).Unlock()
+	return inspect.LongWriteSets(schedOf(c), node, firstLSN)
 }
 
 // Progress returns the state of a transaction on each live node.

@@ -4,15 +4,12 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
 )
 
-// listFilter edits the filter of the top overlay, or else that of the events. Each edit applies at once.
+// listFilter edits the filter of the top overlay, or else that of the events. liveView applies it.
 type listFilter struct {
 	m     *model
 	field textField // edits the filter that is open
-	// searched is the scene for which State.SearchedEvents was read, or nil.
-	searched *scene.Scene
 }
 
 func (f *listFilter) open() {
@@ -22,6 +19,7 @@ func (f *listFilter) open() {
 		m.notice = "this view has no filter"
 		return
 	}
+	m.liveView.isSlowToFilter = false
 	filter.Open = true
 	filter.Cursor = len(filter.Text)
 	if !m.overlays.isOpen() {
@@ -45,23 +43,4 @@ func (f *listFilter) mode() mode {
 		{keys: "enter tab ctrl+j", do: func() { filter.Open = false }, hint: "apply"},
 		{keys: "esc", do: func() { *filter = screen.Input{} }, hint: "clear"},
 	}}
-}
-
-// fetchEvents lets the filter of the list of events search as many as their overlay has. The scene
-// has only the latest few hundred.
-func (f *listFilter) fetchEvents() {
-	m := f.m
-	switch {
-	case m.ui.Filter.Text == "" || m.ui.Focus.Panel != screen.Events:
-		f.searched = nil
-		m.uiState.SearchedEvents = nil
-	case f.searched == m.scene:
-	case m.isDriverAhead():
-		// The list must follow the scene, as during a LOAD.
-		f.searched = nil
-		m.uiState.SearchedEvents = nil
-	default:
-		f.searched = m.scene
-		m.uiState.SearchedEvents = m.driver.Events()
-	}
 }

@@ -226,15 +226,14 @@ func TestFiltersSayHowMuchTheyHaveSearched(t *testing.T) {
 		lines = append(lines, fmt.Sprintf("a%03d x", i))
 	}
 	s := newHarness(t, "", 100, 24).paste("PUT first 1\nMSET " + strings.Join(lines, " ") + "\n")
-	s.press("esc", "1", "enter", "enter", "/absent").
-		shows("0 of 500 keys, 11 more not searched", "matches none of the 500 keys searched, out of 511")
+	s.press("esc", "1", "enter", "enter", "/absent").shows("0 of 511 keys").hides("not searched")
 	s.press("esc", "esc", "esc").paste(strings.Repeat("GET zoe\n", 80))
 	if slices.ContainsFunc(s.m.scene.Events, func(e scene.Event) bool { return strings.Contains(e.Words, "first") }) {
 		t.Fatal("the scene still has the first statement")
 	}
 	s.press("esc", "/first", "enter").shows("PUT first 1").hides("not searched")
-	s.press("esc").paste(strings.Repeat("GET zoe\n", 900)).press("esc", "/first", "enter").
-		shows("matches none of the 5,000 events searched")
+	s.press("esc").paste(strings.Repeat("GET zoe\n", 1200)).press("esc", "/first", "enter").
+		shows("matches none of the 10,000 events searched")
 }
 
 func TestTablesCloseWithoutAScript(t *testing.T) {

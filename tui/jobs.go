@@ -101,6 +101,8 @@ func (m *model) applyResult(msg jobResult) tea.Cmd {
 	m.updateFaultTimeLimit()
 	// This must follow updatePlayState, which may have ended the line.
 	m.maybePauseLine(msg.results)
+	// The next job may take the driver before Update ends.
+	m.updateLiveView()
 	if len(m.jobs.queue) > 0 {
 		return m.submit(m.jobs.dequeue())
 	}

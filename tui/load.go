@@ -126,11 +126,13 @@ type runningLoad struct {
 func (m *model) handleLoadUpdate(update loadUpdate) tea.Cmd {
 	if isFirstUpdate := m.load == nil; isFirstUpdate {
 		m.load = &runningLoad{m: m}
-		// A focused panel may be in the chart's place.
-		m.ui.Focus = defaultFocus
 		// The LOAD has its own pause and its own ticks.
 		m.playback.restoreStateBeforeLine()
-		m.overlays.close()
+		// A live view goes on to show the LOAD. A focused panel may be in the chart's place.
+		if !m.overlays.isLiveOnTop() {
+			m.overlays.close()
+			m.ui.Focus = defaultFocus
+		}
 	}
 	m.scene = update.scene
 	m.load.suspended = update.job
@@ -150,12 +152,13 @@ func (m *model) handleLoadUpdate(update loadUpdate) tea.Cmd {
 }
 
 // isWaiting reports whether the user has paused the LOAD, or is typing, confirming a kill or
-// reading an overlay.
+// reading an overlay that would not follow it.
 func (l *runningLoad) isWaiting() bool {
 	m := l.m
 	isAtEmptyPrompt := m.prompt.isOpen && m.prompt.isEmpty()
 	isTyping := m.ui.Command.Open && !isAtEmptyPrompt
-	return l.isPaused || isTyping || m.singleKeys.killDialog.isOpen() || m.overlays.isOpen()
+	isReading := m.overlays.isOpen() && !m.overlays.isLiveOnTop()
+	return l.isPaused || isTyping || isReading || m.singleKeys.killDialog.isOpen()
 }
 
 // resume continues the suspended job. While the LOAD waits, it only schedules another tick, unless
@@ -210,7 +213,7 @@ func (l *runningLoad) mode() mode {
 		{keys: "space . p", do: l.togglePause, hint: ifElse(l.isPaused, "continue", "pause")},
 		{keys: "g", do: func() { l.isPaused = false }, cmd: l.m.runToEnd},
 		// These keys need the driver, or a single message.
-		{keys: "n b B D enter u v V", do: l.showKeyRefusal},
+		{keys: "n b B D u v V", do: l.showKeyRefusal},
 		hintRow("+ -", "speed"),
 		hintRow("esc", "stop"),
 	}}

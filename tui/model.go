@@ -62,6 +62,7 @@ type model struct {
 	// hasNewResult means that a job has changed the results since the last key.
 	hasNewResult  bool
 	isWelcomePage bool
+	liveView      liveView
 	extendedCard  extendedCard // the selected card, with more rows than sceneLimits allows
 	screenshots   screenshots
 
@@ -197,7 +198,7 @@ func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	// Any message may have changed the selection or the scene.
 	m.fetchRowsOfSelectedCard()
 	m.uncoverNewTable(previous)
-	m.filter.fetchEvents()
+	m.updateLiveView()
 	m.updateMayRedo()
 	m.prompt.copyToScreen()
 	m.updateFeedback()
@@ -304,7 +305,7 @@ func (m *model) refreshScene() {
 		f.Item = min(f.Item, len(m.scene.Nodes)-1)
 	}
 	m.fetchRowsOfSelectedCard()
-	m.filter.fetchEvents()
+	m.updateLiveView()
 }
 
 // sceneLimits returns how much a scene needs to hold for a screen of the given height.

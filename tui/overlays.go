@@ -13,12 +13,20 @@ import (
 // overlayStack holds the windows that cover the screen. The last one is on top.
 type overlayStack []screen.Overlay
 
-// push opens o on top, and closes any overlay with the same kind and title.
+// push opens o on top. It replaces any overlay with the same kind and title, or any live view if o is
+// one, and keeps the filter of that overlay.
 func (s *overlayStack) push(o screen.Overlay) {
-	*s = append(slices.DeleteFunc(*s, func(old screen.Overlay) bool {
-		return old.Kind == o.Kind && old.Title == o.Title
-	}), o)
+	isReplaced := func(old screen.Overlay) bool {
+		return (old.Kind == o.Kind && old.Title == o.Title) || (screen.IsLive(&old) && screen.IsLive(&o))
+	}
+	if i := slices.IndexFunc(*s, isReplaced); i >= 0 {
+		screen.InheritFilter(&o, &(*s)[i])
+	}
+	*s = append(slices.DeleteFunc(*s, isReplaced), o)
 }
+
+// top returns the overlay that receives the keys. One must be open.
+func (s *overlayStack) top() *screen.Overlay { return &(*s)[len(*s)-1] }
 
 func (s *overlayStack) isOpen() bool { return len(*s) > 0 }
 
@@ -28,24 +36,55 @@ func (s *overlayStack) close() { *s = nil }
 
 // isTop reports whether the top overlay is of the given kind.
 func (s *overlayStack) isTop(kind screen.Kind) bool {
-	return s.isOpen() && (*s)[len(*s)-1].Kind == kind
+	return s.isOpen() && s.top().Kind == kind
+}
+
+// isLiveOnTop reports whether the top overlay follows the cluster.
+func (s *overlayStack) isLiveOnTop() bool { return s.isOpen() && screen.IsLive(s.top()) }
+
+// isFocusedCardHidden reports whether an overlay hides the node on which K, R or P would act.
+func (m *model) isFocusedCardHidden() bool {
+	node := m.focusedNode()
+	return node != nil && m.overlays.isOpen() && screen.HidesCard(m.overlays.top(), node.Name)
 }
 
 // openFocused handles enter, which opens the focused item in an overlay. On a card, it opens the
 // node's log, and each further enter switches between the node's keys and its log.
 func (m *model) openFocused() tea.Cmd {
-	// An overlay gets its content from the driver, which a running job is using.
-	if m.jobs.isBusy {
-		return nil
+	node := m.focusedNode()
+	// A presenter's remote control sends enter too, which must not cover the chart of a LOAD.
+	mayOpenCard := node != nil && (m.load == nil || m.selectedCard() >= 0)
+	switch {
+	case m.playback.state == runningToEnd && m.load == nil:
+	case m.overlays.isTop(screen.NodeLog):
+		m.openKeys(screen.NodeOf(m.overlays.top()))
+	case m.overlays.isTop(screen.KeyHistory):
+		m.openLog(screen.NodeOf(m.overlays.top()))
+	case mayOpenCard && !m.isFocusedCardHidden() && !m.overlays.isTop(screen.HelpKeys):
+		m.overlays.close()
+		m.openLog(node.Name)
+	case m.overlays.isOpen():
+		// The overlay covers the focused panel.
+	case m.ui.Focus.Panel == screen.Events:
+		m.overlays.push(screen.LiveOverlay(screen.AllEvents, "events", ""))
+	case m.load != nil:
+		m.load.showKeyRefusal()
+	case !m.jobs.isBusy:
+		return m.openFocusedPanel()
 	}
-	isCardHidden := m.overlays.isTop(screen.HelpKeys)
-	if node := m.focusedNode(); node != nil && !isCardHidden {
-		m.openNode(node)
-	}
-	if m.overlays.isOpen() {
-		// The overlay is the node's, or an earlier one that covers the focused panel.
-		return nil
-	}
+	return nil
+}
+
+func (m *model) openLog(node string) {
+	m.overlays.push(screen.LiveOverlay(screen.NodeLog, "log of "+node+"   enter: keys", node))
+}
+
+func (m *model) openKeys(node string) {
+	m.overlays.push(screen.LiveOverlay(screen.KeyHistory, "keys of "+node+"   enter: log", node))
+}
+
+// openFocusedPanel opens a panel that has no live view. No job may be running.
+func (m *model) openFocusedPanel() tea.Cmd {
 	switch m.ui.Focus.Panel {
 	case screen.Diagram:
 		if m.scene.Diagram == nil {
@@ -60,11 +99,6 @@ func (m *model) openFocused() tea.Cmd {
 		top := max(rowOfNextLine(&m.scene.Script)-m.h/2, 0)
 		m.overlays.push(screen.Overlay{
 			Kind: screen.AllScript, Title: m.scene.Script.Name, Scroll: top,
-		})
-	case screen.Events:
-		m.overlays.push(screen.Overlay{
-			Kind: screen.AllEvents, Title: "events", Events: m.driver.Events(),
-			Scroll: screen.Bottom,
 		})
 	case screen.Sessions:
 		// This runs WHY for the session, which needs no overlay.
@@ -82,33 +116,6 @@ func rowOfNextLine(s *scene.Script) (row int) {
 		row += 1 + len(line.Answers)
 	}
 	return row
-}
-
-// openNode replaces all overlays by the log of a node, or by its keys if the log is open already.
-func (m *model) openNode(node *scene.Node) {
-	name := node.Name
-	var o screen.Overlay
-	var hidden int
-	if m.overlays.isTop(screen.NodeLog) {
-		o = screen.Overlay{Kind: screen.KeyHistory, Title: "keys of " + name + "   enter: log"}
-		o.Keys, hidden = m.driver.Keys(name)
-	} else {
-		var records []scene.Record
-		records, hidden = m.driver.Log(name)
-		o = screen.LogOverlay("log of "+name+"   enter: keys", name, records)
-	}
-	if hidden > 0 {
-		o.Title += fmt.Sprintf("   (%d more not shown)", hidden)
-	}
-	screen.SetOmitted(&o, hidden)
-	screen.SetNodeState(&o, isDown(*node), m.scene.Step.Cards[name].Checkpoint)
-	// The log and the keys share their filter.
-	var filter screen.Input
-	if m.overlays.isTop(screen.NodeLog) || m.overlays.isTop(screen.KeyHistory) {
-		filter = *screen.FilterOf(&m.ui)
-	}
-	*m.overlays = overlayStack{o}
-	*screen.FilterOf(&m.ui) = filter
 }
 
 // openMessage opens the details of the message in flight with the given index.

@@ -6,7 +6,6 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/engine"
 	"conclave/internal/sessionapi/live"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -186,20 +185,25 @@ func (l *resultList) explain(row *resultlog.Row) {
 // row's text with the reason.
 func (l *resultList) checkTrace(row *resultlog.Row) bool {
 	m := l.m
-	isOwn := func(e engine.TraceView) bool { return e.Txn == row.TxnID }
 	isReset := l.served != nil && l.served.listedSessions != m.driver.Sessions()
-	var reason string
+	var sentences []string
+	name := phrase.Txn(row.TxnID)
 	switch {
 	case m.jobs.isBusy:
-		reason = "The trace of %s cannot be read while a statement is running."
+		sentences = []string{"The trace of " + name + " cannot be read while a statement is running."}
 	case row.IsOfOldCluster || isReset:
-		reason = "The trace no longer has %s, because the cluster has been replaced."
-	case !slices.ContainsFunc(m.driver.Sessions().Cluster().TraceOf(row.TxnID), isOwn):
-		reason = "The trace no longer has %s, because it keeps only the latest events."
+		sentences = []string{"The trace no longer has " + name + ", because the cluster has been replaced."}
 	default:
+		sentences = m.driver.Player().(player.ResultLister).DescribeIfLost(row.TxnID)
+	}
+	if sentences == nil {
 		return true
 	}
-	l.showText(row, phrase.Wrap(fmt.Sprintf(reason, phrase.Txn(row.TxnID)), screen.WordsWidth(m.w)))
+	var lines []string
+	for _, sentence := range sentences {
+		lines = append(lines, phrase.Wrap(sentence, screen.WordsWidth(m.w))...)
+	}
+	l.showText(row, lines)
 	return false
 }
 

@@ -258,11 +258,9 @@ func TestFiltersCountWhatIsCut(t *testing.T) {
 		line += fmt.Sprintf(" a%03d 1", i)
 	}
 	s := newHarness(t, "", 80, 24).paste(line + "\nPUT b " + strings.Repeat("v", 4000) + "tail\n")
-	s.press("esc", "1", "enter", "/a099", "enter").shows("0 of 2 records, 2 searched only in part", "was not searched")
+	s.press("esc", "1", "enter", "/a099", "enter").shows("1 of 2 records, 1 searched only in part")
 	s.press("enter").shows("1 of 101 keys, 1 searched only in part")
-
-	s = newHarness(t, "PUT a first\n"+strings.Repeat("PUT a later\n", 500), 80, 24)
-	s.press("g", "1", "enter", "enter", "/first").shows("0 of 1 key, 1 searched only in part")
+	s.press("/x").shows("was not searched")
 
 	s = newHarness(t, "PUT a "+strings.Repeat("v", 100)+"tail\n", 80, 24)
 	s.press("g", "E", "/tail").shows("events, 1 searched only in part")

@@ -61,6 +61,7 @@ func (k *singleKeys) overlayMode() mode {
 			{keys: "up k", do: m.scrollAction(-1), label: "↑↓", hint: "scroll"},
 			{keys: "down j", do: m.scrollAction(1)},
 			{keys: "left h right l tab shift+tab 1 2 3 4 5 6 7 8 9", do: ignore},
+			{keys: "K R P !", when: m.isFocusedCardHidden, do: ignore},
 			{keys: "+ =", when: hasSpeed, do: changesSpeed(m.playback.speedUp)},
 			{keys: "- _", when: hasSpeed, do: changesSpeed(m.playback.slowDown)},
 			hintRow("space", k.spaceHintInOverlay()),
@@ -81,7 +82,7 @@ func (k *singleKeys) spaceHintInOverlay() string {
 	case k.m.server != nil:
 		return ""
 	case k.m.load != nil:
-		return "continue"
+		return ifElse(k.m.load.isWaiting(), "continue", "pause")
 	}
 	return spaceHints[k.situation()]
 }

@@ -89,6 +89,11 @@ func sanitizeSentence(s string, n int) string {
 	return sanitizeTo(s, limit)
 }
 
+// isSentenceCut reports whether sanitizeSentence omits a part of s.
+func isSentenceCut(s string, n int) bool {
+	return sanitizeSentence(s, n) != lang.Escape(kvtext.Requote(s))
+}
+
 // formatData formats a whole key or value. It quotes NIL, which would mean no value.
 func formatData(s string) string { return kvtext.Readable(lang.Quote(s, "NIL")) }
 
@@ -302,11 +307,14 @@ func formatWait(on *result.WaitsFor, name func(uint64) string) string {
 }
 
 // formatEvent describes a trace event without its time, node and transaction.
-func formatEvent(v *engine.TraceView) string {
+func formatEvent(v *engine.TraceView) string { return sanitizeSentence(eventText(v), maxTextLen) }
+
+// eventText is formatEvent before the text is escaped and cut.
+func eventText(v *engine.TraceView) string {
 	if v.EventKind() == engine.TraceAppend && v.EntryIndex() != 0 {
 		// The record is a Raft entry, which is not committed yet.
 		action := recordtext.WithWholeKeys(v.Raft, &v.Payload)
-		return sanitizeSentence(fmt.Sprintf("appends %s #%d: %s", v.Range, v.EntryIndex(), action), maxTextLen)
+		return fmt.Sprintf("appends %s #%d: %s", v.Range, v.EntryIndex(), action)
 	}
 	label := ""
 	if isOfMessage := v.Message != 0; isOfMessage {
@@ -317,7 +325,7 @@ func formatEvent(v *engine.TraceView) string {
 	if v.EventKind() == engine.TraceAppend {
 		text = recordtext.WithWholeKeys(text, &v.Payload)
 	}
-	return sanitizeSentence(text, maxTextLen)
+	return text
 }
 
 // formatSpan describes the keys from from up to, but not including, to: "keys j to r", or for short

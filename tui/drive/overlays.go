@@ -21,12 +21,13 @@ import (
 
 // Limits on the content of full-screen overlays.
 const (
-	maxLogRecords = 2000
-	maxKeys       = 500
-	maxEvents     = 5000
-	maxTxns       = 500
-	maxValueLen   = 4000    // runes
-	maxLogText    = 1 << 20 // bytes of all records
+	maxLogRecords   = 2000
+	maxListedWrites = 64 // of a record, as in view.Payload
+	maxKeys         = 500
+	maxEvents       = 5000
+	maxTxns         = 500
+	maxValueLen     = 4000    // runes
+	maxLogText      = 1 << 20 // bytes of all records
 )
 
 // maxRecentRecords is how many of a node's last log records Keys reads. They tell which commits are
@@ -40,23 +41,27 @@ func (d *Driver) Log(node string) (records []scene.Record, before int) {
 		return nil, 0
 	}
 	b := &sceneBuilder{driver: d, c: d.sess.Cluster(), ranges: d.sess.Cluster().RangeViews()}
-	first := firstWithinTextLimit(summary.Log)
+	first := firstWithinTextLimit(summary.Log, sizeOfWrites)
 	return b.records(summary.Log[first:]), int(summary.LogBefore) + first
 }
 
-// firstWithinTextLimit returns the index from which the writes of a log have at most maxLogText
+// firstWithinTextLimit returns the index from which the records of a log have at most maxLogText
 // bytes. Each frame wraps them.
-func firstWithinTextLimit(log []engine.RecordView) int {
+func firstWithinTextLimit[Record any](log []Record, sizeOf func(*Record) int) int {
 	size := 0
 	for i := range slices.Backward(log) {
-		for _, w := range view.Items(log[i].Payload.Writes) {
-			size += len(w.Key) + min(len(w.Value), maxValueLen)
-		}
-		if size > maxLogText {
+		if size += sizeOf(&log[i]); size > maxLogText {
 			return i + 1
 		}
 	}
 	return 0
+}
+
+func sizeOfWrites(r *engine.RecordView) (size int) {
+	for _, w := range view.Items(r.Payload.Writes) {
+		size += len(w.Key) + min(len(w.Value), maxValueLen)
+	}
+	return size
 }
 
 // isForOverlay reports whether b builds the content of an overlay, which has no subject.
@@ -84,8 +89,17 @@ func limitValue(value string) (head, note string) {
 
 // Keys returns a node's keys with their versions, and the number of keys omitted.
 func (d *Driver) Keys(node string) (keys []scene.Key, hidden int) {
+	b, summary := d.readKeys(node, maxKeys)
+	for i := range summary.Keys {
+		keys = append(keys, b.key(&summary.Keys[i], summary))
+	}
+	return keys, summary.AllKeys - len(summary.Keys)
+}
+
+// readKeys returns a summary with up to maxKeys keys of a node, and a builder that can format them.
+func (d *Driver) readKeys(node string, numVersions int) (*sceneBuilder, *nodeSummary) {
 	c := d.sess.Cluster()
-	limits := engine.SummaryLimits{Keys: maxKeys, Versions: maxKeys, Records: maxRecentRecords}
+	limits := engine.SummaryLimits{Keys: maxKeys, Versions: numVersions, Records: maxRecentRecords}
 	var summary nodeSummary
 	// ReplicaSummary includes the keys of followers.
 	summary.NodeSummary, summary.checkpoint = enginehook.Engine.ReplicaSummary(c, node, limits)
@@ -97,10 +111,7 @@ func (d *Driver) Keys(node string) (keys []scene.Key, hidden int) {
 	}
 	// b.key needs the prepared transactions to mark the intents that are in doubt.
 	b.prepared = b.findPrepared()
-	for i := range summary.Keys {
-		keys = append(keys, b.key(&summary.Keys[i], &summary))
-	}
-	return keys, summary.AllKeys - len(summary.Keys)
+	return b, &summary
 }
 
 // Events returns the latest trace events, with those of the last action marked.

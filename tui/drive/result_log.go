@@ -4,7 +4,11 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine"
+	"conclave/engine/view"
+	"conclave/internal/protocol/timestamp"
 	"conclave/internal/text/kvtext"
+	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/focus"
@@ -25,7 +29,8 @@ func (linePlayer) FormatResult(r *session.Result) resultlog.Row {
 	var row resultRow
 	row.Session = sanitize(r.Session)
 	// A client's SQL may have several lines, and be indented.
-	words := strings.Fields(firstRunes(r.Statement, 2*maxRowBytes))
+	head := firstRunes(r.Statement, 2*maxRowBytes)
+	words := strings.Fields(head)
 	row.Statement = sanitizeSentence(strings.Join(words, " "), maxRowBytes)
 	row.Answer, row.status = answerOf(r)
 	row.Detail = answerDetail(r)
@@ -33,7 +38,41 @@ func (linePlayer) FormatResult(r *session.Result) resultlog.Row {
 	if focus.IsPartOfTxn(r.Stmt) {
 		row.Txn = r.Txn
 	}
-	return logRowOf(row, r)
+	logged := logRowOf(row, r)
+	logged.IsCut = logged.IsCut || len(head) < len(r.Statement)
+	return logged
+}
+
+// DescribeIfLost implements player.ResultLister.
+func (p linePlayer) DescribeIfLost(txn uint64) (sentences []string) {
+	c := p.d.sess.Cluster()
+	if slices.ContainsFunc(c.TraceOf(txn), func(e engine.TraceView) bool { return e.Txn == txn }) {
+		return nil
+	}
+	// The logs and the nodes still know the outcome.
+	status, _ := c.Status(txn)
+	name := phrase.Txn(txn)
+	return []string{
+		name + " " + describeOutcome(&status) + ".",
+		"The trace no longer has " + name + ", because it keeps only the latest events.",
+		"SET trace keeps more events.",
+	}
+}
+
+func describeOutcome(s *engine.StatusView) string {
+	switch {
+	case s.Split:
+		return "committed on some participants only"
+	case s.Outcome == view.OutcomeCommitted && s.CommitTS != 0:
+		return "committed " + timestamp.Format(s.CommitTS)
+	case s.Outcome == view.OutcomeCommitted, s.Outcome == view.OutcomeAborted:
+		return s.Outcome
+	case s.Outcome == view.OutcomeInDoubt:
+		return "is in doubt"
+	case s.Outcome == view.OutcomeActive:
+		return "is unfinished"
+	}
+	return "has no known outcome"
 }
 
 func logRowOf(row resultRow, r *session.Result) resultlog.Row {
@@ -45,11 +84,25 @@ func logRowOf(row resultRow, r *session.Result) resultlog.Row {
 		short, _ := answerOf(r)
 		logged.Answer = strings.Replace(row.Answer, short, data, 1)
 	}
+	// A statement or an answer that was cut to maxRowBytes before is still too long here.
+	isTooLong := len(logged.Statement)+len(logged.Answer)+len(logged.Detail) > maxRowBytes
+	logged.IsCut = isTooLong || (row.Detail != "" && isDetailCut(r))
 	shareBytes(maxRowBytes, &logged.Statement, &logged.Answer, &logged.Detail)
 	if focus.IsPartOfTxn(r.Stmt) {
 		logged.TxnID = focus.ParseTxn(r.Txn)
 	}
 	return logged
+}
+
+// isDetailCut reports whether answerDetail omits a part of its sentence.
+func isDetailCut(r *session.Result) bool {
+	switch {
+	case r.Error != nil:
+		return isSentenceCut(r.Error.Message, maxErrorLen)
+	case isSQL(r):
+		return isSentenceCut(r.Became.String(), maxDetailLen)
+	}
+	return len(r.Told) > 0 && isSentenceCut(r.Told[0], maxDetailLen)
 }
 
 // dataOf returns the values that r has read, as far as a row can hold them, or "" if its answer is

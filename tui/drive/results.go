@@ -103,6 +103,9 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) 
 	case isCheckResult(r) && r.Error == nil:
 		// The detail has the whole verdict of CHECK.
 		row.Answer, row.Detail = cmp.Or(row.Detail, row.Answer), ""
+	case isEmptyDiagram(r):
+		row.Answer = "nothing to draw"
+		row.IsTrivial = false
 	case row.IsTrivial && r.Text != "":
 		// The statement's output, like that of WHY, is a text in the picture's place.
 		row.Answer, row.Detail = "shown above", ""
@@ -124,6 +127,12 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) 
 		row.IsTrivial = false
 	}
 	return row
+}
+
+// isEmptyDiagram reports whether explainEmptyDiagram has removed the drawing of r.
+func isEmptyDiagram(r *session.Result) bool {
+	st, isDiagram := r.Stmt.(lang.Diagram)
+	return isDiagram && st.File == "" && r.Error == nil && r.Text == ""
 }
 
 func (b *sceneBuilder) answerOfBegin(r *session.Result) string {

@@ -116,6 +116,7 @@ func (d *Driver) transcribe(r *session.Result, journalLen int) {
 	d.rewordBusy(&kept)
 	d.inheritWarnings(&kept)
 	d.markIntervention(&kept)
+	d.explainEmptyDiagram(&kept)
 	d.recentResults = appendResult(d.recentResults, &kept)
 	d.logResult(&kept, journalLen)
 	d.numStepResults++
@@ -127,7 +128,7 @@ func (d *Driver) transcribe(r *session.Result, journalLen int) {
 		// r.Subject is what DIAGRAM has drawn: "T4", or a range.
 		isOfTxn := focus.ParseTxn(r.Subject) != 0
 		// With a File, the diagram is written there instead.
-		isPicture = r.Error == nil && st.File == "" && isOfTxn
+		isPicture = r.Error == nil && st.File == "" && isOfTxn && !isEmptyDiagram(&kept)
 		d.isDiagramRequested = isPicture
 	case lang.Raft, lang.Timeline:
 		// Text is the drawing, if there was anything to draw.
@@ -135,8 +136,24 @@ func (d *Driver) transcribe(r *session.Result, journalLen int) {
 	}
 	if isPicture {
 		d.closeTables()
+		if r.Load == nil && isTyped {
+			// The chart of an earlier LOAD would cover the picture.
+			d.chart = nil
+		}
 	} else if isTableResult(r) {
 		d.addTable(&kept)
+	}
+}
+
+// explainEmptyDiagram replaces the drawing of a DIAGRAM by the outcome of its transaction, if the trace
+// has lost that transaction.
+func (d *Driver) explainEmptyDiagram(r *session.Result) {
+	if !isA[lang.Diagram](r.Stmt) || r.Text == "" || focus.ParseTxn(r.Subject) == 0 {
+		return
+	}
+	if sentences := (linePlayer{d}).DescribeIfLost(focus.ParseTxn(r.Subject)); sentences != nil {
+		r.Text = ""
+		r.Told = sentences
 	}
 }
 

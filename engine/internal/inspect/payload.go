@@ -28,9 +28,7 @@ func payloadOf(e *effect.Event) (p view.Payload) {
 		return factsPayload(e)
 	}
 	writes, reads := e.Data()
-	p.Writes = listOf(writes[:min(len(writes), maxPayloadItems)], func(w base.Write) view.Write {
-		return view.Write{Key: w.Key, Value: w.Value.Data, Deleted: w.Value.Tombstone}
-	})
+	p.Writes = listOf(writes[:min(len(writes), maxPayloadItems)], writeView)
 	p.Reads = listOf(reads[:min(len(reads), maxPayloadItems)], func(r base.Read) view.KeySpan {
 		return view.KeySpan{From: r.Span.Lo, To: r.AsSpan().Hi}
 	})
@@ -42,6 +40,10 @@ func payloadOf(e *effect.Event) (p view.Payload) {
 		p.NumPairs = int(e.Details().Count)
 	}
 	return p
+}
+
+func writeView(w base.Write) view.Write {
+	return view.Write{Key: w.Key, Value: w.Value.Data, Deleted: w.Value.Tombstone}
 }
 
 func listOf[From any, To comparable](items []From, convert func(From) To) view.List[To] {

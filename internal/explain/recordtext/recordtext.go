@@ -6,6 +6,7 @@ package recordtext
 import (
 	"fmt"
 	"iter"
+	"slices"
 	"strings"
 
 	"conclave/engine/view"
@@ -104,6 +105,20 @@ func Shown[T any](items []T, total int) []T {
 		return items[:min(len(items), maxItems)]
 	}
 	return items
+}
+
+// Omits reports whether the description of a record, even with its whole keys, leaves out any of its data.
+func Omits(p *view.Payload) bool {
+	writes := Shown(view.Items(p.Writes), p.NumWrites)
+	hasLongValue := slices.ContainsFunc(writes, func(w view.Write) bool { return Shorten(w.Value) != w.Value })
+	return len(writes) < p.NumWrites || hasLongValue || OmitsMoreThanWrites(p)
+}
+
+// OmitsMoreThanWrites is like Omits, but ignores the writes.
+func OmitsMoreThanWrites(p *view.Payload) bool {
+	ranges := view.Items(p.Ranges)
+	omitsReads := len(Shown(view.Items(p.Reads), p.NumReads)) < p.NumReads
+	return omitsReads || len(Shown(ranges, len(ranges))) < len(ranges) || Shorten(p.Name) != p.Name
 }
 
 // List describes the first items of a list of total items, and counts the others.

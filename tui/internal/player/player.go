@@ -61,6 +61,9 @@ type ResultLister interface {
 	// FormatResult returns the row of a statement that a server's client has run. It does not use the
 	// driver.
 	FormatResult(*session.Result) resultlog.Row
+	// DescribeIfLost gives the outcome of a transaction of which the trace has no event, and says how
+	// to keep more events. It returns nil for any other transaction.
+	DescribeIfLost(txn uint64) (sentences []string)
 }
 
 // Undoer has further methods of the driver's Player, for a run without a script. They return the

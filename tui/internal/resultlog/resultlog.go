@@ -24,6 +24,7 @@ type Row struct {
 	Status    detail.Status
 	TxnID     uint64 // 0 if the statement is part of no transaction
 	IsFailure bool   // the statement has returned an error
+	IsCut     bool   // the row lacks a part of the statement, the answer or the detail
 
 	// Rows sets these.
 	Number int // counted from 1, including the dropped rows

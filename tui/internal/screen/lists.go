@@ -24,18 +24,9 @@ const listRows = 12
 
 func (p *painter) eventList() picture {
 	pic := picture{title: "[events]", note: "f filters", defaultTop: Bottom, wantedHeight: listRows}
-	events := p.ui.state.SearchedEvents
-	if events == nil {
-		events = p.s.Events
-	}
-	matches, found := searchEvents(events, p.ui.Filter.Text)
+	events, found := p.matchingEvents(p.ui.state.searchedEvents)
 	pic.note = cmp.Or(found.String(), pic.note)
-	pic.lines = eventLines(matches)
-	if len(events) == 0 {
-		pic.lines = []displayLine{dimLine("Nothing has happened yet.")}
-	} else if found.isInVain() {
-		pic.lines = found.noMatchLines()
-	}
+	pic.lines = found.orNoMatch(eventLines(events))
 	return pic
 }
 
@@ -54,10 +45,10 @@ func eventLines(events []scene.Event) (lines []displayLine) {
 		if e.Txn > 0 && !e.NamesTxn {
 			line = append(line, span{"  " + phrase.Txn(e.Txn), style.Dim})
 		}
-		lines = append(lines, displayLine{spans: line, isChanged: isNew})
+		lines = append(lines, displayLine{spans: line, isChanged: isNew, entry: numberedEntry(e.Seq)})
 	}
 	if len(lines) == 0 {
-		lines = append(lines, dimLine("No event matches the filter."))
+		lines = append(lines, dimLine("Nothing has happened yet."))
 	}
 	return lines
 }

@@ -24,9 +24,7 @@ const (
 	overlayMargins = overlayFrame + 2*edgeWidth  // the columns of the screen beside the widest text
 )
 
-// isFullScreen reports whether an overlay covers the screen. The key help and text overlays (of the
-// kind Words) are boxes instead.
-func isFullScreen(o *Overlay) bool { return o.Kind != HelpKeys && o.Kind != Words }
+func isFullScreen(o *Overlay) bool { return !kindOf(o).isBox }
 
 // maxOverlayLines limits the content of an overlay, because a viewport measures every line of it.
 const maxOverlayLines = 10_000
@@ -36,6 +34,7 @@ type overlayBox struct {
 	frame    canvas.Rect
 	padding  int           // blank rows below the top border
 	headings []displayLine // drawn above the viewport
+	lines    []displayLine // in the viewport
 	search   string        // what the filter has found, or ""
 }
 
@@ -45,11 +44,11 @@ func (p *painter) layOutOverlay(o *Overlay) overlayBox {
 	if o.Kind == Words {
 		w = WordsWidth(p.c.W)
 	}
-	lines, found := p.filteredLines(o, w)
+	lines, found := kindOf(o).lines(p, o, w)
 	if extra := len(lines) - maxOverlayLines; extra > 0 {
 		more := []displayLine{dimLine(moreLabel(extra, "line", p.c.W))}
-		if o.Kind == NodeLog {
-			// The latest records matter most.
+		if kindOf(o).growsAtEnd {
+			// The latest entries matter most.
 			lines = append(more, lines[extra:]...)
 		} else {
 			lines = slices.Concat(lines[:maxOverlayLines], more)
@@ -73,7 +72,13 @@ func (p *painter) layOutOverlay(o *Overlay) overlayBox {
 	}
 	o.viewport.Height = max(box.frame.H-boxBorders-box.padding-bottomPadding-len(box.headings), 1)
 	o.viewport.SetLines(withMargin(lines))
-	o.viewport.SetYOffset(o.Scroll)
+	box.lines = lines
+	offset := o.Scroll
+	// Another program may have set Scroll since the user has scrolled.
+	if o.place.offset == o.Scroll {
+		offset = o.place.offsetIn(lines)
+	}
+	o.viewport.SetYOffset(offset)
 	o.keepCursorInView()
 	return box
 }

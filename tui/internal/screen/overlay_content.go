@@ -2,38 +2,80 @@ package screen
 
 import (
 	"cmp"
+	"fmt"
 
 	"conclave/internal/protocol/timestamp"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
+	"conclave/tui/internal/listsearch"
 	"conclave/tui/scene"
 	"conclave/tui/style"
 )
 
-// This file formats the content of each kind of overlay as lines.
+// This file formats the content of each kind of overlay as lines. The functions whose names end in
+// View are those of viewKinds.
 
-// overlayLines returns the content of an overlay, wrapped to width w.
-func (p *painter) overlayLines(o *Overlay, w int) []displayLine {
-	switch o.Kind {
-	case HelpKeys:
-		return append(p.helpLines(w), textLines(o.Text, w)...)
-	case NodeLog:
-		return wrapLines(p.recordLines(o.node, o.Records), w)
-	case KeyHistory:
-		return wrapLines(historyLines(o.Keys, w), w)
-	case TxnDiagram:
-		return p.diagramLines(o, w)
-	case AllEvents:
-		events := o.Events
-		// An overlay without its own copy of the events follows the scene.
-		if events == nil {
-			events = p.s.Events
-		}
-		return wrapLines(eventLines(Matching(events, p.ui.Filter.Text)), w)
-	case AllScript:
-		return fitKeysOfLines(scriptLines(&p.s.Script), w)
+func (p *painter) helpView(o *Overlay, w int) ([]displayLine, searchResult) {
+	return append(p.helpLines(w), textLines(o.Text, w)...), searchResult{}
+}
+
+func (*painter) textView(o *Overlay, w int) ([]displayLine, searchResult) {
+	return textLines(o.Text, w), searchResult{}
+}
+
+func (p *painter) logView(o *Overlay, w int) (lines []displayLine, found searchResult) {
+	if note := o.absenceNote(); note != "" {
+		return noteLines(note, w), searchResult{}
 	}
-	return textLines(o.Text, w)
+	if lsn := o.reading.Checkpoint; lsn > 0 {
+		lines = noteLines(fmt.Sprintf("A checkpoint has replaced the records up to LSN %d.", lsn), w)
+	}
+	found = o.reading.found("record")
+	return append(lines, found.orNoMatch(wrapLines(p.recordLines(o.node, o.Records), w))...), found
+}
+
+func (*painter) keysView(o *Overlay, w int) ([]displayLine, searchResult) {
+	if note := o.absenceNote(); note != "" {
+		return noteLines(note, w), searchResult{}
+	}
+	found := o.reading.found("key")
+	hasNoKeys := len(o.Keys) == 0 && found.NumSearched == 0
+	switch {
+	case hasNoKeys && o.reading.IsNodeDown:
+		return noteLines("The node is down, and has lost its memory. RECOVER rebuilds its keys from its disk.", w), found
+	case hasNoKeys:
+		return noteLines("The node has no keys.", w), found
+	}
+	omittedNoun := "older version"
+	if isFiltered := found.String() != ""; isFiltered {
+		// A filter also omits versions that are newer than a match.
+		omittedNoun = "version"
+	}
+	return found.orNoMatch(wrapLines(historyLines(o.Keys, omittedNoun, w), w)), found
+}
+
+func (p *painter) diagramView(o *Overlay, w int) ([]displayLine, searchResult) {
+	return p.diagramLines(o, w), searchResult{}
+}
+
+func (p *painter) eventsView(o *Overlay, w int) ([]displayLine, searchResult) {
+	events, found := p.matchingEvents(o)
+	return wrapLines(found.orNoMatch(eventLines(events)), w), found
+}
+
+func (p *painter) scriptView(_ *Overlay, w int) ([]displayLine, searchResult) {
+	return fitKeysOfLines(scriptLines(&p.s.Script), w), searchResult{}
+}
+
+func (*painter) resultsView(o *Overlay, _ int) ([]displayLine, searchResult) {
+	return o.results.layOut(o.filter.Text)
+}
+
+func noteLines(note string, w int) (lines []displayLine) {
+	for _, text := range phrase.Wrap(note, w) {
+		lines = append(lines, dimLine(text))
+	}
+	return lines
 }
 
 // wrapLines wraps the lines that are wider than w. Only the first row of each has its mark.
@@ -48,7 +90,10 @@ func wrapLines(lines []displayLine, w int) []displayLine {
 		}
 		rows := line.breakInto(w, indent)
 		line.spans = rows[0]
-		wrapped = append(append(wrapped, line), newLines(rows[1:])...)
+		wrapped = append(wrapped, line)
+		for _, row := range rows[1:] {
+			wrapped = append(wrapped, displayLine{spans: row, entry: line.entry})
+		}
 	}
 	return wrapped
 }
@@ -57,7 +102,7 @@ func (p *painter) recordLines(node string, records []scene.Record) (lines []disp
 	cols := measureLog(records)
 	for i := range records {
 		r := &records[i]
-		line := displayLine{spans: p.headOf(r, cols).inFull(r), isChanged: r.Changed}
+		line := displayLine{spans: p.headOf(r, cols).inFull(r), isChanged: r.Changed, entry: numberedEntry(r.LSN)}
 		if p.isDeciding(node, r) {
 			line.spans = line.in(p.decidingInk)
 			line.mark = span{decidingMark, p.decidingInk}
@@ -76,16 +121,18 @@ func (p *painter) recordLines(node string, records []scene.Record) (lines []disp
 //	bob
 //	     3 by T4, uncommitted
 //	    @7  2
-func historyLines(keys []scene.Key, w int) (lines []displayLine) {
+func historyLines(keys []scene.Key, omittedNoun string, w int) (lines []displayLine) {
 	const timestampWidth = 6
 	for i := range keys {
 		k := &keys[i]
 		if i > 0 {
 			lines = append(lines, newLine())
 		}
-		lines = append(lines, newLine(span{k.Name, style.Strong}))
+		lines = append(lines, displayLine{spans: spans{{k.Name, style.Strong}}, entry: &entryID{key: k.Name}})
 		if k.Intent != nil {
-			lines = append(lines, describeIntent(k.Intent))
+			line := describeIntent(k.Intent)
+			line.entry = &entryID{k.Name, intentNumber}
+			lines = append(lines, line)
 		}
 		for j, v := range k.Versions {
 			value, ink := v.Value, style.Text
@@ -96,10 +143,11 @@ func historyLines(keys []scene.Key, w int) (lines []displayLine) {
 				ink = style.Dim
 			}
 			at := padLeft(timestamp.Format(v.TS), timestampWidth)
-			lines = append(lines, newLine(span{at + "  ", style.Dim}, span{value, ink}))
+			text := spans{{at + "  ", style.Dim}, {value, ink}}
+			lines = append(lines, displayLine{spans: text, entry: &entryID{k.Name, v.TS}})
 		}
 		if k.Older > 0 {
-			lines = append(lines, dimLine(moreLabel(k.Older, "older version", w)))
+			lines = append(lines, dimLine(moreLabel(k.Older, omittedNoun, w)))
 		}
 	}
 	return lines
@@ -143,11 +191,6 @@ func (p *painter) diagramLines(o *Overlay, w int) (lines []displayLine) {
 }
 
 func describeIntent(in *scene.Intent) displayLine {
-	text := valueOf(in.Value, in.Deleted)
-	if in.Read {
-		text = "read"
-	}
-	text += " by " + cmp.Or(in.TxnName, phrase.Txn(in.Txn))
 	indent := span{"     ", style.Text}
-	return newLine(indent, span{text, style.Text}, span{", uncommitted", style.Doubt})
+	return newLine(indent, span{listsearch.IntentText(in), style.Text}, span{listsearch.IntentState, style.Doubt})
 }

@@ -72,8 +72,8 @@ func TestFilterNeedsEveryWord(t *testing.T) {
 		p := painterOf(&scene.Scene{Events: events}, &UI{Filter: Input{Text: filter}})
 		checkRule(t, "picture of "+filter, formatLines(p.eventList().lines), want)
 		p.s.Events = events[2:]
-		checkRule(t, "overlay of "+filter,
-			formatLines(p.overlayLines(&Overlay{Kind: AllEvents, Events: events}, 80)), want)
+		lines, _ := p.eventsView(&Overlay{Kind: AllEvents, Events: events}, 80)
+		checkRule(t, "overlay of "+filter, formatLines(lines), want)
 	}
 }
 

@@ -179,7 +179,7 @@ func TestOverlaysListEachVersionAndEvent(t *testing.T) {
 			},
 		},
 		{Name: "b", Intent: &scene.Intent{Txn: 4, Value: "3"}},
-	}, 60)
+	}, "older version", 60)
 	lines = append(lines, eventLines([]scene.Event{
 		{Time: time.Millisecond, Node: "n1", Words: "YES T4", Txn: 4, NamesTxn: true},
 		{Time: time.Second, Node: "n2", Words: "logs", Txn: 5},

@@ -8,6 +8,7 @@ import (
 	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
 	"conclave/tui/internal/detail"
+	"conclave/tui/internal/listsearch"
 	"conclave/tui/internal/resultlog"
 	"conclave/tui/scene"
 	"conclave/tui/style"
@@ -28,9 +29,9 @@ type resultList struct {
 	numDropped int
 
 	// matches has the index in rows of each row that passes filter. It is nil until the first search.
-	matches    []int
-	filter     string
-	numPartial int // as in searchResult
+	matches []int
+	filter  string
+	count   listsearch.Count
 }
 
 // ResultsOverlay returns the list of the rows of log, and of the sessions that wait in s. Its last
@@ -93,17 +94,11 @@ func (l *resultList) layOut(filter string) ([]displayLine, searchResult) {
 		return nil, searchResult{}
 	}
 	l.search(filter)
-	found := searchResult{
-		filter: filter, noun: "result", numMatches: len(l.matches), numSearched: len(l.rows),
-		numOmitted: l.numDropped, numPartial: l.numPartial,
-	}
-	switch {
-	case len(l.rows) == 0:
+	found := searchResult{filter, "result", l.count}
+	if len(l.rows) == 0 {
 		return []displayLine{dimLine("No statement has run yet.")}, found
-	case found.isInVain():
-		return found.noMatchLines(), found
 	}
-	return make([]displayLine, len(l.matches)), found
+	return found.orNoMatch(make([]displayLine, len(l.matches))), found
 }
 
 // search brings matches up to date.
@@ -111,17 +106,14 @@ func (l *resultList) search(filter string) {
 	if l.matches != nil && l.filter == filter {
 		return
 	}
-	q := parseQuery(filter)
+	q := listsearch.Parse(filter)
 	l.filter = filter
 	l.matches = []int{}
-	l.numPartial = 0
+	l.count = listsearch.Count{NumOmitted: l.numDropped}
 	for i := range l.rows {
 		r := &l.rows[i]
-		texts := []string{r.Session, r.Txn, r.Statement, r.Answer, r.Detail}
-		if len(q) == 0 || q.matches(texts...) {
+		if l.count.Add(q.Matches(r.Session, r.Txn, r.Statement, r.Answer, r.Detail), r.IsCut) {
 			l.matches = append(l.matches, i)
-		} else if slices.ContainsFunc(texts, isCut) {
-			l.numPartial++
 		}
 	}
 }

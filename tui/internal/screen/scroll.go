@@ -24,7 +24,14 @@ func (p *painter) visibleLines() visibleRange {
 	if pic.title != "" {
 		rows -= titleRows
 	}
-	return p.visibleRange(len(pic.lines), max(rows, 1), pic.defaultTop)
+	visible := p.visibleRange(len(pic.lines), max(rows, 1), pic.defaultTop)
+	if at := p.ui.state.eventsPlace; p.ui.Focus.Panel == Events && *p.scrolledUp() > 0 && at.entry != nil {
+		// New events must not move those to which the user has scrolled.
+		numHidden := visible.above + visible.below
+		visible.above = min(at.offsetIn(pic.lines), numHidden)
+		visible.below = numHidden - visible.above
+	}
+	return visible
 }
 
 // scrolledUp returns how many lines the user has scrolled the picture up from its default position,
@@ -37,14 +44,14 @@ func (p *painter) scrolledUp() *int {
 	return &p.ui.Scroll[Diagram]
 }
 
-// topOverlay returns the overlay that receives the keys, with its viewport set up, or nil.
-func (p *painter) topOverlay() *Overlay {
+// topOverlay returns the overlay that receives the keys, or nil, and the lines of its viewport, which it
+// sets up.
+func (p *painter) topOverlay() (*Overlay, []displayLine) {
 	if len(p.ui.Overlays) == 0 {
-		return nil
+		return nil, nil
 	}
 	o := &p.ui.Overlays[len(p.ui.Overlays)-1]
-	p.layOutOverlay(o)
-	return o
+	return o, p.layOutOverlay(o).lines
 }
 
 // ScrollBy scrolls the top overlay, or else the selected card, or else the picture, down by the
@@ -54,12 +61,13 @@ func ScrollBy(s *scene.Scene, ui *UI, w, h int, lines int, st *style.Styles) {
 	if p.isTooSmall() {
 		return
 	}
-	if o := p.topOverlay(); o != nil && o.results != nil {
+	if o, content := p.topOverlay(); o != nil && o.results != nil {
 		// The next layout scrolls to the cursor.
 		o.moveCursor(lines)
 	} else if o != nil {
 		o.viewport.SetYOffset(o.viewport.YOffset + lines)
 		o.Scroll = o.viewport.YOffset
+		o.place = placeAt(content, o.Scroll, o.viewport.AtBottom(), kindOf(o).growsAtEnd)
 	} else if hasScrolledCard := p.scrollCard(lines); !hasScrolledCard {
 		p.scrollPicture(lines)
 	}
@@ -78,13 +86,17 @@ func (p *painter) scrollPicture(lines int) {
 	numHidden := visible.above + visible.below
 	newTop := clamp(visible.above+lines, 0, numHidden)
 	*up = min(p.picture.defaultTop, numHidden) - newTop
+	if p.ui.Focus.Panel == Events {
+		const growsAtEnd = true
+		p.ui.state.eventsPlace = placeAt(p.picture.lines, newTop, newTop == numHidden, growsAtEnd)
+	}
 }
 
 // ScrollPage is like ScrollBy but scrolls one page, down or up.
 func ScrollPage(s *scene.Scene, ui *UI, w, h int, down bool, st *style.Styles) {
 	p := newPainter(s, ui, w, h, st)
 	lines := p.visibleLines().rows
-	if o := p.topOverlay(); o != nil {
+	if o, _ := p.topOverlay(); o != nil {
 		lines = o.viewport.Height
 	}
 	if !down {
@@ -97,7 +109,7 @@ func ScrollPage(s *scene.Scene, ui *UI, w, h int, down bool, st *style.Styles) {
 // below, or above, the visible ones.
 func CanScroll(s *scene.Scene, ui *UI, w, h int, down bool, st *style.Styles) bool {
 	p := newPainter(s, ui, w, h, st)
-	if o := p.topOverlay(); o != nil {
+	if o, _ := p.topOverlay(); o != nil {
 		return (down && !o.viewport.AtBottom()) || (!down && !o.viewport.AtTop())
 	}
 	visible := p.visibleLines()

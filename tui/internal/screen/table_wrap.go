@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/internal/explain/recordtext"
 	"conclave/internal/sessionapi/celltext"
 	"conclave/internal/text/keyfit"
 	"conclave/internal/text/kvtext"
@@ -57,12 +58,15 @@ func cellsOf(t *result.Table) (rows [][]string, hasLongData bool) {
 	rows = append(rows, heading)
 	for _, row := range t.Rows {
 		texts := make([]string, len(t.Columns))
+		record := celltext.RecordOf(t, row)
 		for c, cell := range row {
-			texts[c] = kvtext.Requote(celltext.Of(t, row, c))
+			text := celltext.Of(t, row, c)
+			texts[c] = kvtext.Requote(text)
 			isData := t.Columns[c].Data || t.Columns[c].SQL
-			hasRestoredKey := celltext.RecordOf(t, row) != nil && strings.Contains(cell.S, "…")
+			hasRestoredKey := record != nil && text != celltext.Format(t.Columns[c], cell)
 			hasLongData = hasLongData || hasRestoredKey || (isData && keyfit.IsLong(texts[c]))
 		}
+		hasLongData = hasLongData || (record != nil && recordtext.Omits(&record.Payload))
 		rows = append(rows, texts)
 	}
 	return rows, hasLongData

@@ -52,8 +52,10 @@ type State struct {
 	FooterNotice string
 
 	Feedback Feedback
-	// SearchedEvents has more of the trace than the scene does. It is nil unless the events are filtered.
-	SearchedEvents []scene.Event
+
+	// searchedEvents supplies the list of events while that is filtered, and is otherwise nil.
+	searchedEvents *Overlay
+	eventsPlace    place // to which the user has scrolled that list
 
 	isCardSelected bool     // distinguishes a selection of the first card from the zero Focus
 	cards          cardView // the size and the scroll position of the selected card
@@ -165,7 +167,7 @@ type Group struct {
 // Kind selects the content of an overlay.
 type Kind uint8
 
-// The kinds of overlay. Each comment names the data that is shown.
+// The kinds of overlay. Each comment names the data that is shown, and each kind has a row in viewKinds.
 const (
 	HelpKeys   Kind = iota // UI.Help, followed by Text
 	Words                  // Text, such as the result of WHY or HELP
@@ -195,13 +197,8 @@ type Overlay struct {
 	About Panel
 
 	viewport widget.Viewport // scrolls the content; set up for each frame
-	node     string          // whose log Records is
+	node     string          // whose log or keys it shows
 	overlayState
-}
-
-// LogOverlay returns an overlay with the records of a node's log, scrolled to the end.
-func LogOverlay(title, node string, records []scene.Record) Overlay {
-	return Overlay{Kind: NodeLog, Title: title, Records: records, Scroll: Bottom, node: node}
 }
 
 // Bottom is a scroll position beyond the end of any content.
