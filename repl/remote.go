@@ -14,6 +14,7 @@ import (
 	"conclave/internal/sessionapi/input"
 	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/sessionapi/remote"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 	"conclave/internal/text/version"
 	"conclave/repl/lang"
@@ -71,11 +72,23 @@ func runRemote(o *Options, conn remote.Conn) int {
 	return r.exitCode()
 }
 
+// greet gets the first status, and returns the notes on the server.
+func (r *remoteRunner) greet() (notes []string) {
+	r.exchange(remote.Greet, "", func(reply *remote.Reply) {
+		if reply.Note != "" {
+			notes = append(notes, reply.Note)
+		}
+	})
+	if !r.isLost && r.text.isLinear() && !r.status.IsLinear {
+		notes = append(notes, "the server is an older conclave, which draws its pictures despite "+linear.Variable)
+	}
+	return notes
+}
+
 // serveKeyboard reads and runs lines until the user quits or the connection ends.
 func (r *remoteRunner) serveKeyboard() {
 	p := newPromptLoop(r.runner)
-	var notes []string
-	r.exchange(remote.Greet, "", func(reply *remote.Reply) { notes = append(notes, reply.Note) })
+	notes := r.greet()
 	if r.isLost {
 		return
 	}
@@ -85,9 +98,7 @@ func (r *remoteRunner) serveKeyboard() {
 	r.screen.line("Other terminals share this cluster. HELP conclave-connect explains.")
 	r.screen.line("")
 	for _, note := range notes {
-		if note != "" {
-			r.note(note)
-		}
+		r.note(note)
 	}
 	p.openHistory()
 	p.loop(func(entry input.Entry) bool {
@@ -102,11 +113,9 @@ func (r *remoteRunner) serveKeyboard() {
 
 // servePipe runs standard input line by line as it arrives, up to the first error.
 func (r *remoteRunner) servePipe() {
-	r.exchange(remote.Greet, "", func(reply *remote.Reply) {
-		if reply.Note != "" {
-			r.printError("conclave: " + reply.Note)
-		}
-	})
+	for _, note := range r.greet() {
+		r.printError("conclave: " + note)
+	}
 	lines, reader := newLineReader(r.opts.Stdin, r.out.flush), input.NewPrompt()
 	canContinue := func() bool { return r.canContinue() && !r.failed && !r.interrupted.Load() }
 	for hasLine := true; hasLine && canContinue(); {

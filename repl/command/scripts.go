@@ -8,6 +8,7 @@ import (
 	"conclave/internal/course/syllabus"
 	"conclave/internal/text/ascii"
 	"conclave/internal/text/flagvalue"
+	"conclave/internal/text/linear"
 	"conclave/repl"
 	"conclave/repl/internal/lessoncmd"
 	"conclave/repl/lang"
@@ -86,6 +87,9 @@ the same way.`,
 			}
 			if name := strings.Join(args, ""); syllabus.IsList(name) {
 				list := quiz.OpenProgress(o.LookupEnv).List(lesson.Course(o.Lessons), name)
+				if linear.IsRequested(o.LookupEnv) {
+					list = linear.Apply(list, []linear.Alternative{syllabus.FinishedMark})
+				}
 				return o.Print(ascii.ReplaceIfOn(o.LookupEnv, list))
 			}
 			l, err := lesson.Open(o.Lessons, args[0], session.ReadScript)

@@ -186,6 +186,11 @@ func checkMatch(t *testing.T, what, got, pattern string) {
 
 // pipe runs the program's prompt on piped input: locally if conn is nil. It returns both outputs and the exit code.
 func pipe(t *testing.T, conn remote.Conn, input string, colour repl.Colour) (stdout, stderr string, code int) {
+	return pipeWithOptions(t, conn, input, &repl.Options{Colour: colour, LookupEnv: noEnv})
+}
+
+// pipeWithOptions is pipe for any options, to which it adds the standard files.
+func pipeWithOptions(t *testing.T, conn remote.Conn, input string, o *repl.Options) (stdout, stderr string, code int) {
 	dir := t.TempDir()
 	open := func(name, text string) *os.File {
 		path := filepath.Join(dir, name)
@@ -203,9 +208,8 @@ func pipe(t *testing.T, conn remote.Conn, input string, colour repl.Colour) (std
 		text, _ := io.ReadAll(io.NewSectionReader(f, 0, 1<<30))
 		return string(text)
 	}
-	o := &repl.Options{Stdin: open("in", input), Stdout: open("out", ""), Stderr: open("err", ""), LookupEnv: noEnv}
+	o.Stdin, o.Stdout, o.Stderr = open("in", input), open("out", ""), open("err", "")
 	defer o.Stdin.Close()
-	o.Colour = colour
 	if conn != nil {
 		remote.Attach(o, conn)
 	}

@@ -123,6 +123,8 @@ type Status struct {
 	WasCancelled bool
 	// HasPasteStopped means that the server will run no more of the current paste.
 	HasPasteStopped bool
+	// IsLinear confirms Display.IsLinear, which an older server ignores.
+	IsLinear bool `json:",omitempty"`
 }
 
 // Conn is the terminal's end of a connection.
