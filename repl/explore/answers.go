@@ -44,15 +44,20 @@ func newAnswerSets(p *Program) answerSets {
 	return sets
 }
 
-func (sets answerSets) add(a answer) {
-	if set := &sets[a.thread][a.index]; !slices.Contains(*set, a.text) {
-		*set = append(*set, a.text)
-	}
+// isListed reports whether the report lists the results of a statement: it is a COMMIT, or they vary.
+func (sets answerSets) isListed(p *Program, thread, index int) bool {
+	_, commits := p.threads[thread].stmts[index].Node.(lang.Commit)
+	numAnswers := len(sets[thread][index])
+	return numAnswers > 1 || (commits && numAnswers > 0)
 }
 
-// addAnswer records a result. Of the errors with one code, it keeps the first.
-func (s *search) addAnswer(a newAnswer) {
-	s.answers.add(a.answer)
+// addAnswer records a result and where it was first found. Of the errors with one code, it keeps
+// the first.
+func (s *search) addAnswer(a newAnswer, w witness) {
+	if _, isKnown := s.witnesses[a.answer]; !isKnown {
+		s.witnesses[a.answer] = w
+		s.answers[a.thread][a.index] = append(s.answers[a.thread][a.index], a.text)
+	}
 	if _, isKnown := s.errors[a.answer]; !isKnown && a.err.Code != "" {
 		s.errors[a.answer] = a.err
 	}
@@ -71,13 +76,14 @@ func (sets answerSets) missing(run *runner) (list []newAnswer) {
 }
 
 // addUnanswered adds the statements that have no result in a terminal state.
-func (sets answerSets) addUnanswered(o outcome) {
+func (s *search) addUnanswered(state int32, o outcome) {
+	add := func(a answer) { s.addAnswer(newAnswer{answer: a}, witness{state: state}) }
 	for i, results := range o {
 		if n := len(results); n > 0 && results[n-1] == waits {
-			sets.add(answer{i, n - 1, waits})
+			add(answer{i, n - 1, waits})
 		}
-		for k := len(results); k < len(sets[i]); k++ {
-			sets.add(answer{i, k, notRun})
+		for k := len(results); k < len(s.answers[i]); k++ {
+			add(answer{i, k, notRun})
 		}
 	}
 }

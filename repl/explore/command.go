@@ -31,6 +31,7 @@ func Command() *command.Command {
 		Usage: []string{
 			"explore FILE|LESSON [--crashes N] [--drops N] [--dups N] [--states N]",
 			"explore ... [--memory SIZE] [--jobs N] [--expect] [--no-reduction]",
+			"explore ... [--examples DIR] [-o FILE]",
 		},
 		Help: `Runs a script in every interleaving of its sessions' statements, message
 deliveries, log syncs and timers; optionally also with crashes and with lost or
@@ -39,14 +40,18 @@ before any other session's are the setup, which runs once, in order. The
 invariants are checked in every state, and the possible results are listed. If
 an invariant is violated, a short counterexample is printed as a script.
 
+--examples writes a short script for each listed result, named after its
+session, statement and result, and blocked.kv for one blocked state. Each passes
+without flags, and plays in conclave dash.
+
 The script's expectations (=>) are ignored unless --expect is given. Those of
 WAITING and of inspection statements are never checked.
 
 Keep the script small: two clients with a few statements each. If the limit on
 states is reached, the report says "Not exhaustive" and what was covered.
 Ctrl-C prints the report so far. The report is the same on any number of cores.`,
-		Tail: "The exit code is 1 if an invariant or an expectation was violated,\n" +
-			"130 if interrupted.",
+		Tail: "The exit code is 1 if an invariant or an expectation was violated, or an example\n" +
+			"could not be written, and 130 if interrupted.",
 		Cluster: true,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) {
 			f.IntVar(&e.options.Crashes, "crashes", 0, "with up to `N` crashes")
@@ -60,6 +65,7 @@ Ctrl-C prints the report so far. The report is the same on any number of cores.`
 				"require the expectations (=>) to hold in every order")
 			f.BoolVar(&e.options.NoReduction, "no-reduction", false,
 				"use only the basic reductions: slower, same results")
+			f.StringVar(&e.examples, "examples", "", "write a script for each result to `DIR`, new or empty")
 			f.StringVar(&e.out, "o", "", "write the counterexample script to `FILE`")
 		},
 		Run: e.run,
@@ -68,9 +74,10 @@ Ctrl-C prints the report so far. The report is the same on any number of cores.`
 
 // exploreCommand holds the flags of one invocation.
 type exploreCommand struct {
-	options Options
-	out     string
-	memory  string
+	options  Options
+	out      string
+	memory   string
+	examples string
 }
 
 func (e *exploreCommand) run(o *repl.Options, args []string) int {
@@ -108,20 +115,37 @@ func (e *exploreCommand) run(o *repl.Options, args []string) int {
 	if len(errs) > 0 {
 		return 2
 	}
+	if e.examples != "" {
+		if err := createExampleDir(e.examples); err != nil {
+			return command.Usage(o, "explore", "%v", err)
+		}
+	}
 	p.On(o.Config())
 	r, err := p.runInteractive(opts, o.Stderr)
 	if err != nil {
 		fmt.Fprintln(o.Stderr, lang.Escape(err.Error()))
 		return 1
 	}
-	if r.Script != "" && e.out != "" {
+	return e.output(o, r)
+}
+
+// output prints the report, writes the files that the flags ask for, and returns the exit code.
+func (e *exploreCommand) output(o *repl.Options, r *Report) int {
+	if e.out != "" && r.Script == "" {
+		fmt.Fprintf(o.Stderr, "conclave: no violation was found, so %s was not written.\n"+
+			"--examples DIR writes a script for each possible result.\n", lang.Escape(e.out))
+	} else if e.out != "" {
 		if err := userfile.WriteOutput(e.out, []byte(r.Script), o.Stderr); err != nil {
 			fmt.Fprintf(o.Stderr, "conclave: %s\n", lang.Escape(err.Error()))
 		}
 	}
-	code := o.Print(r.Text())
+	paragraph, isComplete := "", true
+	if e.examples != "" {
+		paragraph, isComplete = r.writeExamples(e.examples, o.Stderr)
+	}
+	code := o.Print(r.Text() + paragraph)
 	switch {
-	case r.Wrong != "":
+	case r.Wrong != "" || !isComplete:
 		return max(code, 1)
 	case r.stopped:
 		return 130

@@ -23,24 +23,14 @@ func (s *search) script(path []transition) string {
 		w.eventPrefix = w.operator + ": "
 	}
 	for i, tr := range path {
-		if tr.crashAt != 0 {
-			at := tr.crashAt.point()
-			killAt := fmt.Sprintf("%s: KILL %s AT %s", w.operator, at.node, at.name)
-			if at.nth > 1 {
-				killAt += fmt.Sprintf(" %d", at.nth)
-			}
-			w.lines = append(w.lines, killAt)
-		}
-		w.lines = append(w.lines, w.statementFor(run, tr))
+		w.addTransition(run, tr)
 		// If the last transition fails or panics, that is the violation, and the script ends with
 		// it. The search has applied the earlier ones without error.
 		if run.tryApply(tr) != "" && i == len(path)-1 {
 			return w.render(run, s.violation)
 		}
 		w.expectRecoverError(run, tr)
-		for _, m := range run.immediate {
-			w.lines = append(w.lines, w.eventPrefix+statement(m))
-		}
+		w.addImmediate(run)
 		w.expectErrors(run.results)
 	}
 	w.lines = append(w.lines, s.finalChecks(run)...)
@@ -53,6 +43,26 @@ type scriptWriter struct {
 	operator    string // the session that issues the fault statements
 	eventPrefix string // the session prefix of DELIVER, STEP and their like
 	lines       []string
+}
+
+// addTransition adds the statements of the transition that run is about to apply.
+func (w *scriptWriter) addTransition(run *runner, tr transition) {
+	if tr.crashAt != 0 {
+		at := tr.crashAt.point()
+		killAt := fmt.Sprintf("%s: KILL %s AT %s", w.operator, at.node, at.name)
+		if at.nth > 1 {
+			killAt += fmt.Sprintf(" %d", at.nth)
+		}
+		w.lines = append(w.lines, killAt)
+	}
+	w.lines = append(w.lines, w.statementFor(run, tr))
+}
+
+// addImmediate adds the zero-delay events that followed the last transition of run.
+func (w *scriptWriter) addImmediate(run *runner) {
+	for _, m := range run.immediate {
+		w.lines = append(w.lines, w.eventPrefix+statement(m))
+	}
 }
 
 // statementFor returns the statement that performs a transition.

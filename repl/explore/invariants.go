@@ -105,7 +105,7 @@ func (s *search) addTerminal(i int32, exp *expansion) {
 	key := fmt.Sprintf("%q", exp.terminal.outcome)
 	if _, known := s.outcomes[key]; !known {
 		s.outcomes[key] = exp.terminal.outcome
-		s.answers.addUnanswered(exp.terminal.outcome)
+		s.addUnanswered(i, exp.terminal.outcome)
 	}
 	if len(exp.terminal.limits) > len(s.terminalLimits) {
 		s.terminalLimits = exp.terminal.limits
@@ -128,9 +128,18 @@ func (p *Program) hasOwnFaults() bool {
 	})
 }
 
-// inDoubt describes one in-doubt transaction, or returns "" if there is none. A Percolator lock
-// stays until a request meets it, so it counts only while its primary is down.
+// inDoubt describes one in-doubt transaction, or returns "" if there is none.
 func (run *runner) inDoubt() string {
+	l, found := run.inDoubtLock()
+	if !found {
+		return ""
+	}
+	return fmt.Sprintf("%s is in doubt on %s", phrase.Txn(l.Txn), l.Node)
+}
+
+// inDoubtLock returns a lock of an in-doubt transaction. A Percolator lock stays until a request
+// meets it, so it counts only while its primary is down.
+func (run *runner) inDoubtLock() (_ engine.LockView, found bool) {
 	isResolvable := func(txn uint64) bool {
 		locks := run.cluster.PercolatorLocks()
 		return slices.ContainsFunc(locks, func(l engine.PercolatorLockView) bool {
@@ -143,12 +152,12 @@ func (run *runner) inDoubt() string {
 			for _, l := range locks {
 				// The other modes are intents, which only a prepared transaction holds.
 				if l.Mode != view.LockExclusive && l.Mode != view.LockShared && !isResolvable(l.Txn) {
-					return fmt.Sprintf("%s is in doubt on %s", phrase.Txn(l.Txn), l.Node)
+					return l, true
 				}
 			}
 		}
 	}
-	return ""
+	return engine.LockView{}, false
 }
 
 // firstBusy returns the index of the first thread whose statement has not completed, or -1.

@@ -25,16 +25,19 @@ type Report struct {
 	Length int
 	Script string
 
-	covered   Progress
-	stopped   bool
-	program   *Program
-	limits    faultCounts
-	expect    bool
-	answers   answerSets
-	outcomes  map[string]outcome
-	blocked   int
-	example   string // the WHY text of one blocked terminal state
-	exampleAt int    // transitions to that state
+	covered    Progress
+	stopped    bool
+	program    *Program
+	limits     faultCounts
+	expect     bool
+	answers    answerSets
+	outcomes   map[string]outcome
+	blocked    int
+	blockedWhy string // the WHY text of one blocked terminal state
+	blockedAt  int    // transitions to that state
+
+	examples   []example // those of the listed results, and then that of a blocked state
+	runOptions runOptions
 
 	verdictLimits []verdict.Limit
 }
@@ -59,6 +62,7 @@ func (s *search) report() *Report {
 	}
 	r.expect, r.answers, r.outcomes = s.expect, s.answers, s.outcomes
 	r.answers.sort()
+	r.examples, r.runOptions = s.listExamples(), s.runOptions
 	r.verdictLimits = s.verdictLimits()
 	if paths, finite := s.countPaths(); finite {
 		for _, e := range s.terminals {
@@ -117,8 +121,9 @@ func (s *search) countBlocked(r *Report) {
 		r.blocked++
 		if r.blocked == 1 {
 			path := s.path(e.state)
-			r.exampleAt = len(path) - 1
-			r.example = s.replay(path).explainWait()
+			r.blockedAt = len(path) - 1
+			r.blockedWhy = s.replay(path).explainWait()
+			r.examples = append(r.examples, example{path: path, isTerminal: true, isBlocked: true})
 		}
 	}
 }
@@ -170,8 +175,8 @@ func (r *Report) textWithoutLimits() string {
 		line("")
 		line("%s blocked. For example, after %s:",
 			phrase.Count(r.blocked, "terminal state is", "terminal states are"),
-			phrase.Count(r.exampleAt, "transition"))
-		for _, l := range strings.Split(strings.TrimSpace(r.example), "\n") {
+			phrase.Count(r.blockedAt, "transition"))
+		for _, l := range strings.Split(strings.TrimSpace(r.blockedWhy), "\n") {
 			line("  %s", l)
 		}
 	}
@@ -185,11 +190,9 @@ func (r *Report) writeResults(line func(string, ...any)) {
 	var rows [][2]string
 	for i, t := range r.program.threads {
 		for k := range t.stmts {
-			answers := r.answers[i][k]
-			_, commits := t.stmts[k].Node.(lang.Commit)
-			if len(answers) > 1 || commits && len(answers) > 0 {
+			if r.answers.isListed(r.program, i, k) {
 				rows = append(rows,
-					[2]string{r.program.label(i, k), lang.Escape(strings.Join(answers, ", "))})
+					[2]string{r.program.label(i, k), lang.Escape(strings.Join(r.answers[i][k], ", "))})
 			}
 		}
 	}
@@ -332,9 +335,14 @@ func (p *Program) ignoredKeywords() string {
 	return strings.Join(words, ", ")
 }
 
-// label names a statement, as in "alice COMMIT", adding its line number if the session has the same
-// statement twice.
+// label names a statement, as in "alice COMMIT".
 func (p *Program) label(thread, at int) string {
+	return p.threads[thread].session + " " + p.statementLabel(thread, at)
+}
+
+// statementLabel returns the text of a statement, with its line number if the session has the same
+// statement twice.
+func (p *Program) statementLabel(thread, at int) string {
 	t := p.threads[thread]
 	text := t.stmts[at].Canonical()
 	same := 0
@@ -343,7 +351,7 @@ func (p *Program) label(thread, at int) string {
 			same++
 		}
 	}
-	label := t.session + " " + lang.Escape(text)
+	label := lang.Escape(text)
 	if same > 1 {
 		label += fmt.Sprintf(" (line %d)", t.stmts[at].Pos.Line)
 	}

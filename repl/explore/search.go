@@ -78,6 +78,8 @@ type search struct {
 	outcomes map[string]outcome // the distinct ones, by their text
 	answers  answerSets
 	errors   map[answer]verdict.StatementError // for the answers that are errors
+	// witnesses has the place at which each answer was first found.
+	witnesses map[answer]witness
 	// terminalLimits has the limits of the first terminal state that has the most.
 	terminalLimits []verdict.Limit
 	setLimits      []verdict.Limit // of the SETs of the setup
@@ -132,7 +134,7 @@ func (p *Program) search(o Options) (*search, error) {
 	s := &search{
 		program: p, options: o, seen: map[engine.Fingerprint]int32{}, outcomes: map[string]outcome{},
 		findIndependent: (*runner).findIndependent, answers: newAnswerSets(p),
-		errors: map[answer]verdict.StatementError{},
+		errors: map[answer]verdict.StatementError{}, witnesses: map[answer]witness{},
 	}
 	s.limits, s.expect, s.reduce = faultCounts{o.Crashes, o.Drops, o.Dups}, o.Expect, p.isReducible()
 	run, err := p.start(s.runOptions)
@@ -187,7 +189,7 @@ func (s *search) addSuccessor(from int32, succ *successor) {
 		return
 	}
 	for _, a := range succ.answers {
-		s.addAnswer(a)
+		s.addAnswer(a, witness{from, append([]transition{succ.by}, succ.then...)})
 	}
 	to, known := s.seen[succ.fingerprint]
 	if succ.failed || !known {
@@ -252,8 +254,10 @@ func (s *search) then(i int32) []transition {
 }
 
 // replay returns a new runner in the state that a path leads to.
-func (s *search) replay(path []transition) *runner {
-	run, err := s.program.start(s.runOptions)
+func (s *search) replay(path []transition) *runner { return s.program.replay(s.runOptions, path) }
+
+func (p *Program) replay(o runOptions, path []transition) *runner {
+	run, err := p.start(o)
 	if len(path) > 0 {
 		run.setCrashTarget(path[0].crashTarget)
 		path = path[1:]
