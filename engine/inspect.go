@@ -191,9 +191,11 @@ func (hooks) KeysByName(c *Cluster, node string, names []string) ([]KeyView, []L
 	return inspect.KeysByName(schedOf(c), node, names)
 }
 
-// LongWriteSets returns, by LSN, all writes of each record whose payload lists only some. It reads a
-// node's log from firstLSN on.
-func (hooks) LongWriteSets(c *Cluster, node string, firstLSN uint64) map[uint64]view.List[view.Write] {
+// LongWriteSets returns, by LSN, all writes of each record whose payload lists only some. It reads
+// a node's log from firstLSN on.
+func (hooks) LongWriteSets(
+	c *Cluster, node string, firstLSN uint64,
+) map[uint64]view.List[view.Write] {
 	defer lock(c).Unlock()
 	return inspect.LongWriteSets(schedOf(c), node, firstLSN)
 }

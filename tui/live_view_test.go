@@ -160,3 +160,13 @@ func TestLostTransactionKeepsItsOutcome(t *testing.T) {
 	s.enter("SET latency 20ms; LOAD read CLIENTS 1 FOR 100ms").shows("per second")
 	s.enter("DIAGRAM T400").shows("shown above", "READ a").hides("per second")
 }
+
+func TestFilterFindsIntentsAndDamagedLogs(t *testing.T) {
+	line := "BEGIN; MSET"
+	for i := range 700 {
+		line += fmt.Sprintf(" a%03d v%03d", i, i)
+	}
+	s := newHarness(t, "", 80, 24).paste("PUT b 1\n"+line+"; PREPARE p\nx: PUT c 2\n").press("esc", "1", "enter", "enter")
+	s.press("/v678 uncommitted", "enter").shows("a678", "v678 by T2, uncommitted", "1 of 702 keys")
+	s.press("/", "esc", "enter", "/v678", "enter").command("KILL n1; CORRUPT n1 1").shows("a678=v678")
+}

@@ -29,9 +29,11 @@ func KeyNames(sched *scheduler.Scheduler, name string) (keys []string) {
 	return slices.Compact(keys)
 }
 
-// KeysByName returns some keys of a node with all their versions, and the locks on those keys. As in
-// ReplicaSummary, only a serving participant has locks.
-func KeysByName(sched *scheduler.Scheduler, name string, names []string) (keys []view.Key, locks []view.Lock) {
+// KeysByName returns some keys of a node with all their versions, and the locks on those keys. As
+// in ReplicaSummary, only a serving participant has locks.
+func KeysByName(
+	sched *scheduler.Scheduler, name string, names []string,
+) (keys []view.Key, locks []view.Lock) {
 	n, err := sched.Node(name)
 	if err != nil {
 		return nil, nil
@@ -58,9 +60,11 @@ func KeysByName(sched *scheduler.Scheduler, name string, names []string) (keys [
 	return keys, locks
 }
 
-// LongWriteSets returns, by LSN, all writes of each record whose payload lists only some. It reads a
-// node's log from firstLSN on.
-func LongWriteSets(sched *scheduler.Scheduler, name string, firstLSN uint64) map[uint64]view.List[view.Write] {
+// LongWriteSets returns, by LSN, all writes of each record whose payload lists only some. It reads
+// a node's log from firstLSN on.
+func LongWriteSets(
+	sched *scheduler.Scheduler, name string, firstLSN uint64,
+) map[uint64]view.List[view.Write] {
 	n, err := sched.Node(name)
 	if err != nil {
 		return nil

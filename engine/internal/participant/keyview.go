@@ -64,10 +64,11 @@ func (p *Participant) viewOf(rec *record, versions int) KeyView {
 	k.Holds = holdsOf(rec)
 	if entry.intent != nil {
 		k.Intent = entry.intent.id
-		for i := range entry.intent.prepare.Writes {
-			if w := &entry.intent.prepare.Writes[i]; w.Key == rec.Key {
-				k.IntentValue = w.Value
-			}
+		// The writes are in key order.
+		writes := entry.intent.prepare.Writes
+		i := sort.Search(len(writes), func(i int) bool { return writes[i].Key >= rec.Key })
+		if i < len(writes) && writes[i].Key == rec.Key {
+			k.IntentValue = writes[i].Value
 		}
 	}
 	return k
