@@ -361,7 +361,7 @@ func (m *model) handleUnboundKey(msg tea.KeyMsg) (cmd tea.Cmd, handled bool) {
 	}
 	q := m.questions.unanswered()
 	if startsAnswer := q != nil && q.hasWordWithPrefix(string(msg.Runes)); !startsAnswer {
-		m.notice = "the single keys need Latin letters, a to z: switch the keyboard layout or the input method"
+		m.notice = "the single keys need Latin letters: switch your layout or input method"
 	}
 	return nil, true
 }

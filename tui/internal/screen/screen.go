@@ -132,12 +132,11 @@ func (p *painter) drawTooSmall() {
 		"The dashboard needs %d columns and %d rows; this terminal has %d and %d. "+
 			"Use a smaller font or a larger window. Press q to quit.",
 		layout.LeastWidth, layout.LeastHeight, p.c.W, p.c.H)
-	if p.s.Notice != "" {
-		text += " " + p.s.Notice
-	}
-	text = cmp.Or(p.ui.state.Banner, text)
 	a := p.c.All()
-	lines := phrase.Break(text, a.W)
+	lines := phrase.Break(cmp.Or(p.ui.state.Banner, text), a.W)
+	if p.s.Notice != "" {
+		lines = append(lines, phrase.Break(p.s.Notice, a.W)...)
+	}
 	for y, l := range lines {
 		a.Put(0, centred(len(lines), a.H)+y, l, style.Text)
 	}
