@@ -1,10 +1,8 @@
 package explore
 
 import (
-	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -50,9 +48,6 @@ func (s *search) listExamples() (list []example) {
 	}
 	return list
 }
-
-// errNotReproduced reports that the statements of a path do not lead to the result of the search.
-var errNotReproduced = errors.New("its run cannot be written as a script")
 
 // exampleScript returns the script of an example.
 func (r *Report) exampleScript(e example) (string, error) {
@@ -123,98 +118,32 @@ func (p *Program) caption(run *runner, e example) string {
 
 // addEnding adds the expectation of what an example shows, and a WHY. last is the final transition.
 func (w *scriptWriter) addEnding(rec *recorder, run *runner, e example, last transition) {
-	thread := e.thread
+	threads := w.program.threads
+	isWaiting := func(r *session.Result) bool { return r.Status == session.Waiting }
+	isAny := func(*session.Result) bool { return true }
+	subject := threads[e.thread].session
 	switch {
 	case e.isBlocked && run.firstBusy() < 0:
 		lock, _ := run.inDoubtLock()
-		txn := phrase.Txn(lock.Txn)
-		rec.add(fmt.Sprintf("LOCKS => node=%s txn=%s", lock.Node, txn))
-		rec.addWhy(txn)
-		return
+		subject = phrase.Txn(lock.Txn)
+		rec.add(fmt.Sprintf("LOCKS => node=%s txn=%s", lock.Node, subject))
 	case e.isBlocked:
-		thread = run.firstBusy()
-	case e.text == cancelled && last.kind == runStatement:
-		thread = int(last.thread) // the result is that of the ROLLBACK or KILL
-	}
-	name := w.program.threads[thread].session
-	switch {
+		subject = threads[run.firstBusy()].session
+		rec.expectLast(subject, isWaiting)
 	case e.isTerminal:
-		rec.expectLast(name, func(r *session.Result) bool { return r.Status == session.Waiting })
-	case waitsForInquiries(w.program.threads[e.thread].stmts[e.index].Node):
-		name = w.operator
-		rec.expectLast(name, func(*session.Result) bool { return true })
-	default:
-		rec.expectLast(name, func(r *session.Result) bool { return e.text == cancelled || summarize(r) == e.text })
-	}
-	rec.addWhy(name)
-}
-
-// recorder writes a script, and runs each line on a cluster of its own.
-type recorder struct {
-	sessions *session.Sessions
-	lines    []string
-	last     map[string]*session.Result // the latest result of each session
-	err      error
-}
-
-func newRecorder() (*recorder, error) {
-	s, err := session.New(session.Config{Policy: session.KeepGoing, ReadFile: noFile})
-	return &recorder{sessions: s, last: map[string]*session.Result{}}, err
-}
-
-// add runs and writes lines, and an EXPECT for each error that they cause.
-func (rec *recorder) add(lines ...string) {
-	for _, line := range lines {
-		line = lang.Ended(line)
-		rec.lines = append(rec.lines, line)
-		for _, r := range rec.execute(line) {
-			if _, isExpect := r.Stmt.(lang.Expect); isExpect || r.By != "" {
-				continue
-			}
-			rec.last[r.Session] = &r
-			if r.Error != nil {
-				rec.add(r.Session + ": " + r.Expectation("EXPECT"))
-			}
+		rec.expectLast(subject, isWaiting)
+	// A cancelled statement has no result, so the expectation is that of the ROLLBACK or KILL.
+	case e.text == cancelled && last.kind == runStatement:
+		rec.expectLast(threads[last.thread].session, isAny)
+	// The operator has run the statement, which in a script also waits for the inquiries that it starts.
+	case waitsForInquiries(threads[e.thread].stmts[e.index].Node):
+		subject = w.operator
+		if isWaiting(rec.last[subject]) {
+			rec.add("RUN")
 		}
+		rec.expectLast(subject, isAny)
+	default:
+		rec.expectLast(subject, func(r *session.Result) bool { return summarize(r) == e.text })
 	}
-}
-
-func (rec *recorder) execute(line string) (results []session.Result) {
-	stmts, errs := lang.ParseFile("example", []byte(line))
-	if len(errs) > 0 {
-		rec.err = errs[0]
-	}
-	for _, st := range stmts {
-		results = append(results, rec.sessions.Execute(st, session.Place{File: "example"})...)
-	}
-	return results
-}
-
-// expectLast adds the expectation of a session's latest result, which must be the wanted one.
-func (rec *recorder) expectLast(name string, isWanted func(*session.Result) bool) {
-	r := rec.last[name]
-	if r == nil || !isWanted(r) {
-		rec.err = errNotReproduced
-		return
-	}
-	if line := name + ": " + r.Expectation("EXPECT"); line != rec.lines[len(rec.lines)-1] {
-		rec.add(line)
-	}
-}
-
-// addWhy adds a WHY if there is something to explain.
-func (rec *recorder) addWhy(subject string) {
-	stmts, _ := lang.ParseLine("WHY "+subject, 0)
-	if r := rec.sessions.Look(stmts[0].Node); r.Error == nil {
-		rec.add("WHY " + subject)
-	}
-}
-
-// finish returns the script, or an error if it does not pass.
-func (rec *recorder) finish() (string, error) {
-	rec.sessions.End()
-	if rec.err == nil && len(rec.sessions.Failures()) > 0 {
-		rec.err = errNotReproduced
-	}
-	return strings.Join(rec.lines, "\n") + "\n", rec.err
+	rec.addWhy(subject)
 }

@@ -115,7 +115,7 @@ func TestExamplesOfFixedScripts(t *testing.T) {
 		"violation":     {"PUT k 1\na: PUT k 2\nb: GET k => 1", Options{Expect: true}},
 		"SQL": {"CREATE TABLE t (id INT PRIMARY KEY, v TEXT); INSERT INTO t VALUES (1, 'a');\n" +
 			"a: BEGIN; UPDATE t SET v = 'x; y'\n  WHERE id = 1; INSERT INTO t VALUES (2, NULL); COMMIT\n" +
-			"b: SELECT * FROM t; INSERT INTO t VALUES (2, 'b');", Options{}},
+			"b: SELECT * FROM t; SELECT id, id + 1, id + 2 FROM t; INSERT INTO t VALUES (2, 'b');", Options{}},
 	} {
 		t.Run(name, func(t *testing.T) { checkExamples(t, c.script+"\n", c.o) })
 	}
@@ -150,5 +150,14 @@ func TestExampleDirMustBeNewOrEmpty(t *testing.T) {
 		if err := createExampleDir(path); err == nil || !strings.Contains(err.Error(), "new or empty") {
 			t.Errorf("%s: %v", path, err)
 		}
+	}
+}
+
+func TestExampleExpectsEachRow(t *testing.T) {
+	_, files := writtenExamples(t, "CREATE TABLE t (id INT PRIMARY KEY, v INT); INSERT INTO t VALUES (1, 5), (2, 6);\n"+
+		"a: UPDATE t SET v = 7 WHERE id = 2;\nb: SELECT * FROM t;\n", Options{})
+	const want = "b: EXPECT ROWS 2\nb: EXPECT id=1 v=5\nb: EXPECT id=2 v=7\nWHY b\n"
+	if !strings.HasSuffix(files["b-SELECT-FROM-t-1-5-2-7.kv"], want) {
+		t.Errorf("no file ends with\n%s%v", want, files)
 	}
 }

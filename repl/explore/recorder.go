@@ -1,0 +1,110 @@
+package explore
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"conclave/repl/lang"
+	"conclave/repl/session"
+)
+
+// errNotReproduced reports that the statements of a path do not lead to the result of the search.
+var errNotReproduced = errors.New("its run cannot be written as a script")
+
+// recorder writes a script, and runs each line on a cluster of its own.
+type recorder struct {
+	sessions *session.Sessions
+	lines    []string
+	last     map[string]*session.Result // the latest result of each session
+	err      error
+}
+
+func newRecorder() (*recorder, error) {
+	s, err := session.New(session.Config{Policy: session.KeepGoing, ReadFile: noFile})
+	return &recorder{sessions: s, last: map[string]*session.Result{}}, err
+}
+
+// add runs and writes lines, and an EXPECT for each error that they cause.
+func (rec *recorder) add(lines ...string) {
+	for _, line := range lines {
+		line = lang.Ended(line)
+		rec.lines = append(rec.lines, line)
+		for _, r := range rec.execute(line) {
+			if _, isExpect := r.Stmt.(lang.Expect); isExpect || r.By != "" {
+				continue
+			}
+			rec.last[r.Session] = &r
+			if r.Error != nil {
+				rec.add(r.Session + ": " + r.Expectation("EXPECT"))
+			}
+		}
+	}
+}
+
+func (rec *recorder) execute(line string) (results []session.Result) {
+	stmts, errs := lang.ParseFile("example", []byte(line))
+	if len(errs) > 0 {
+		rec.err = errs[0]
+	}
+	for _, st := range stmts {
+		results = append(results, rec.sessions.Execute(st, session.Place{File: "example"})...)
+	}
+	return results
+}
+
+// expectLast adds the expectation of a session's latest result, which must be the wanted one.
+func (rec *recorder) expectLast(name string, isWanted func(*session.Result) bool) {
+	r := rec.last[name]
+	if r == nil || !isWanted(r) {
+		rec.err = errNotReproduced
+		return
+	}
+	for _, expectation := range expectationsOf(r) {
+		if line := name + ": " + expectation; line != rec.lines[len(rec.lines)-1] {
+			rec.add(line)
+		}
+	}
+}
+
+// expectationsOf returns the EXPECT statements that describe a result. One statement can describe only
+// one row of a table, so a query gets one for its number of rows, and one for each of its first rows.
+func expectationsOf(r *session.Result) []string {
+	const maxRows = 20
+	if r.Error != nil || r.Became == nil || r.Rows == nil || len(r.Rows.Columns) == 0 {
+		if line := "EXPECT " + r.Answer(); len(line) < lang.MaxLine/2 {
+			return []string{line}
+		}
+		return []string{r.Expectation("EXPECT")} // it leaves out a long value
+	}
+	rows := r.Rows.Rows
+	list := []string{fmt.Sprintf("EXPECT ROWS %d", len(rows))}
+	for i := range min(len(rows), maxRows) {
+		oneRow := session.Result{Rows: &session.Table{Columns: r.Rows.Columns, Rows: rows[i : i+1]}}
+		line := oneRow.Expectation("EXPECT")
+		// It may not hold if two columns have the same name.
+		stmts, _ := lang.ParseLine(line, 0)
+		if expect, is := stmts[0].Node.(lang.Expect); is && slices.ContainsFunc(expect.Alternatives, r.Fits) {
+			list = append(list, line)
+		}
+	}
+	return list
+}
+
+// addWhy adds a WHY if there is something to explain.
+func (rec *recorder) addWhy(subject string) {
+	stmts, _ := lang.ParseLine("WHY "+subject, 0)
+	if r := rec.sessions.Look(stmts[0].Node); r.Error == nil {
+		rec.add("WHY " + subject)
+	}
+}
+
+// finish returns the script, or an error if it does not pass.
+func (rec *recorder) finish() (string, error) {
+	rec.sessions.End()
+	if rec.err == nil && len(rec.sessions.Failures()) > 0 {
+		rec.err = errNotReproduced
+	}
+	return strings.Join(rec.lines, "\n") + "\n", rec.err
+}
