@@ -30,8 +30,7 @@ func Command() *command.Command {
 		Summary: "model-check a small script in every interleaving",
 		Usage: []string{
 			"explore FILE|LESSON [--crashes N] [--drops N] [--dups N] [--states N]",
-			"explore ... [--memory SIZE] [--jobs N] [--expect] [--no-reduction]",
-			"explore ... [--examples DIR] [-o FILE]",
+			"explore ... [--memory SIZE] [--jobs N] [--expect] [--examples DIR]",
 		},
 		Help: `Runs a script in every interleaving of its sessions' statements, message
 deliveries, log syncs and timers; optionally also with crashes and with lost or
@@ -39,10 +38,8 @@ duplicated messages at every possible point. The statements of session main
 before any other session's are the setup, which runs once, in order. The
 invariants are checked in every state, and the possible results are listed. If
 an invariant is violated, a short counterexample is printed as a script.
-
---examples writes a short script for each listed result, named after its
-session, statement and result, and blocked.kv for one blocked state. Each passes
-without flags, and plays in conclave dash.
+--examples writes a short script for each listed result, and blocked.kv for one
+blocked state. Each passes without flags, and plays in conclave dash.
 
 The script's expectations (=>) are ignored unless --expect is given. Those of
 WAITING and of inspection statements are never checked.
