@@ -127,6 +127,12 @@ func (b *sceneBuilder) keysInTexts() (keys []string) {
 			for key := range recordtext.Keys(&summary.Log[k].Payload) {
 				add(key)
 			}
+			// A card may have to cut even a short key of the writes that it lists.
+			for _, w := range b.listedWrites(&summary.Log[k].Payload) {
+				if !keyfit.IsLong(w.Key) {
+					keys = append(keys, lang.Escape(w.Key))
+				}
+			}
 		}
 		for k := range summary.Parts {
 			add(summary.Parts[k].Key)

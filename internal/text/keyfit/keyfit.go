@@ -71,27 +71,38 @@ func (s *Set) TryFit(key string, w int) (label string, isDistinct bool) {
 	if s == nil {
 		s = Of()
 	}
+	oneEnd, isOneEndDistinct := "", false
 	if !IsLong(key) {
-		if label, isDistinct = s.cutOneEnd(key, w); isDistinct {
-			return label, true
-		}
+		oneEnd, isOneEndDistinct = s.cutOneEnd(key, w)
+	}
+	if isOneEndDistinct && !s.dependsOnFragment(key, oneEnd) {
+		return oneEnd, true
 	}
 	if s.excerpts == nil {
 		s.excerpts = excerpt.NewSet(s.sorted(), phrase.Width)
 	}
 	label, isDistinct = s.excerpts.Fit(key, w)
+	if isOneEndDistinct && !isDistinct {
+		return oneEnd, true
+	}
 	// A sequence of emoji may be wider than its parts.
 	return phrase.Cut(label, w), isDistinct
 }
 
 // FitBetween fits key to the least width from lo to hi at which it is distinct, or else to hi.
 func (s *Set) FitBetween(key string, lo, hi int) string {
+	label, _ := s.TryFitBetween(key, lo, hi)
+	return label
+}
+
+// TryFitBetween is like FitBetween, and also reports whether the label tells key from all others.
+func (s *Set) TryFitBetween(key string, lo, hi int) (label string, isDistinct bool) {
 	for w := lo; w < hi; w++ {
 		if label, isDistinct := s.TryFit(key, w); isDistinct {
-			return label
+			return label, true
 		}
 	}
-	return s.Fit(key, hi)
+	return s.TryFit(key, hi)
 }
 
 // IsLong reports whether a key is wider than MaxShort.
@@ -119,6 +130,19 @@ func (s *Set) cutOneEnd(key string, w int) (label string, isDistinct bool) {
 	}
 	looksAlike := func(other string) bool { return has(other, kept) && other != key }
 	return label, !slices.ContainsFunc(s.sorted(), looksAlike)
+}
+
+// dependsOnFragment reports whether only the last one or two letters of a word tell the end of a path
+// from another key. "…o/SKU-10001" is harder to read than "…tokyo…10001".
+func (s *Set) dependsOnFragment(key, label string) bool {
+	const maxFragmentWidth = 2
+	kept := strings.TrimPrefix(label, ellipsis)
+	separator := strings.IndexAny(kept, "/:")
+	if separator <= 0 || !fits(kept[:separator], maxFragmentWidth) {
+		return false
+	}
+	hasSameEnd := func(other string) bool { return strings.HasSuffix(other, kept[separator:]) && other != key }
+	return slices.ContainsFunc(s.sorted(), hasSameEnd)
 }
 
 func commonPrefixLen(a, b string) (n int) {

@@ -31,6 +31,8 @@ func TestFit(t *testing.T) {
 		{[]string{"checking1", "checking2"}, 6, "…king1"},
 		{[]string{"accounts/17", "accounts/18"}, 6, "…ts/17"},
 		{[]string{"accounts/17", "discounts/17"}, 6, "accou…"},
+		{[]string{"stock/tokyo/SKU-10001", "stock/tokyo/SKU-10002", "stock/lima/SKU-10001"}, 12, "…tokyo…10001"},
+		{[]string{"stock/amsterdam/SKU-101", "stock/amsterdam/SKU-102", "stock/lima/SKU-101"}, 10, "…m/SKU-101"},
 	}
 	for _, test := range tests {
 		if got := Of(test.keys...).Fit(test.keys[0], test.w); got != test.want {

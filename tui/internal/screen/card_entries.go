@@ -24,6 +24,13 @@ type entry struct {
 	// and so are formatted only on demand.
 	addDeferredForms func()
 
+	// oneRow formats an intent or a lock on one row, and reports whether that tells its key from all
+	// others. It is nil for other entries, and returns no line if the card is too narrow.
+	oneRow func() (line spans, isDistinct bool)
+	// isFirstFormAmbiguous is set if the key of the first form looks like another. That form is used
+	// only if the part has too few rows for the second.
+	isFirstFormAmbiguous bool
+
 	numItems    int // the keys, locks or records that the card omits if the entry gets no row
 	isChanged   bool
 	isDeciding  bool      // it is the log record of the commit point
@@ -77,6 +84,22 @@ func (e *entry) wording(rows int) []spans {
 		}
 	}
 	return nil
+}
+
+// addFormOfOneRow gives the most important entry of a part a form of one row, if it is an intent or
+// a lock. Otherwise an unrelated short entry could be all that a card in doubt shows.
+func addFormOfOneRow(entries []*entry) {
+	if len(entries) == 0 {
+		return
+	}
+	e := slices.MinFunc(entries, compareTurns)
+	if e.oneRow == nil || len(e.forms[0].lines) == 1 {
+		return
+	}
+	if line, isDistinct := e.oneRow(); line != nil {
+		e.forms = slices.Insert(e.forms, 0, form{e.level(), []spans{line}})
+		e.isFirstFormAmbiguous = !isDistinct
+	}
 }
 
 // maxWrappedRows limits the rows of a line that is too long for the card.
@@ -180,6 +203,10 @@ func (p *painter) addEntries(c *card) {
 	addClock(c)
 	p.addLog(c)
 	p.addNotes(c)
+	if !c.isInStrip {
+		addFormOfOneRow(c.parts[versionsPart])
+		addFormOfOneRow(c.parts[locksPart])
+	}
 }
 
 // compareTurns orders the entries of a part by their turns. Among equals, a record that needs its
@@ -230,6 +257,9 @@ func claimOfEntries(entries []*entry, maxOlderRows int) claim {
 // rowsOfEntries divides the h rows of a part among its entries.
 func (c *card) rowsOfEntries(pt part, h int) []int {
 	claims, indexes := entryClaims(c.parts[pt], h)
+	if len(claims) > 0 && c.parts[pt][indexes[0]].isFirstFormAmbiguous && claims[0][1].rows <= h {
+		claims[0] = claims[0][1:]
+	}
 	granted := allocate(h, claims).rows
 	firstOmitted := slices.Index(granted, 0)
 	switch {

@@ -83,7 +83,7 @@ func TestKeyShowsTheVersionsThatFit(t *testing.T) {
 		{"in two rows", "k", "intent", 21, 2, "k=7 uncommitted|k=300 @6, was 200 @4…"},
 		{"in one row", "k", "intent", 21, 1, "k=7 uncommitted…"},
 		{"on a narrow card", "k", "intent", 14, 3, "k=7|uncommitted|k=300 @6…"},
-		{"it is counted rather than cut", "k", "intent", 14, 1, "… 1 key (1)"},
+		{"a narrow row omits the value", "k", "intent", 14, 1, "k uncommitted"},
 		{"the read version stays", "k", "read", 20, 2, "k=300 @6,|…, 100 @2 (read)"},
 		{"a marked key has all", "a", "mark", 15, 3, "▶a=300 @6,|was 200 @4,|100 @2"},
 		{"a row keeps the end of its key", "bank/all/accounts/17", "", 20, 1, "…counts/17=300 @6…"},

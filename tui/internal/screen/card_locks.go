@@ -138,6 +138,7 @@ func (p *painter) addLocks(c *card) {
 		if line, fits := c.lockWithCutKey(&g, short); fits {
 			e.addForm(g.topic, line)
 		}
+		e.oneRow = func() (spans, bool) { return c.lockWithShortVerb(&g) }
 		e.addForm(g.topic, c.wrap(short, unlimited)...)
 		lines := c.wrap(held, unlimited)
 		if g.waiters == nil {
@@ -160,6 +161,28 @@ func (c *card) lockWithCutKey(g *lockGroup, short spans) (line spans, fits bool)
 	key, isReadable := c.cutKey(g.keys[0], c.textWidth-line.width())
 	line[0].Text = andOthers(key, len(g.keys))
 	return line, isReadable
+}
+
+// shortLockVerbs abbreviates lockVerbs. The word "held" is omitted.
+var shortLockVerbs = map[string]string{
+	view.LockShared: " (S)", view.LockExclusive: " (X)", view.LockReadIntent: " (read)",
+}
+
+// lockWithShortVerb leaves the first key of a lock most of one row: "…tokyo…30 +1 (X) by T2". It
+// returns no line if even that leaves too little.
+func (c *card) lockWithShortVerb(g *lockGroup) (line spans, isDistinct bool) {
+	line = g.heldLine([]string{andOthers("", len(g.keys))}, andOthers(g.holders[0], len(g.holders)))
+	line[1].Text = shortLockVerbs[g.mode]
+	if g.waiters != nil {
+		line = line.withEllipsis()
+	}
+	room := c.textWidth - line.width()
+	if room < min(minKeyWidth, phrase.Width(g.keys[0])) {
+		return nil, false
+	}
+	key, isDistinct := c.keys.TryFit(g.keys[0], room)
+	line[0].Text = key + line[0].Text
+	return line, isDistinct
 }
 
 // heldLine formats "bob, joe held by T1".

@@ -169,11 +169,16 @@ func (k keyText) addEntry() {
 	e := c.add(versionsPart, k.topic, spans{k.pair(c.briefKey(k.Name, k.cellsAfterKey()), value), suffix})
 	e.isChanged = k.Changed
 	e.order = k.age
+	if hasWriteIntent(k.Key) {
+		// Intents go before the committed keys of their topic.
+		e.order -= len(c.node.Keys)
+		e.oneRow = func() (spans, bool) { return k.oneRow(value, uncommitted) }
+	}
 	if c.isInStrip {
 		return
 	}
 	if k.hasWideValueOutsideFocus() {
-		e.addForm(k.topic, k.oneRow(value, suffix))
+		e.addForm(k.topic, k.fewestRows(value, suffix)...)
 		return
 	}
 	k.addFormsOfOneValue(e, value, suffix)
@@ -188,14 +193,6 @@ func (k keyText) addEntry() {
 			e.forms[i].level = importance[topicExtraWords]
 		}
 	}
-}
-
-// oneRow formats a value on one row. It is cut first, and the key only to half of the row.
-func (k keyText) oneRow(value scene.Version, suffix span) spans {
-	c := k.card
-	keyWidth := max(c.textWidth-k.cellsAfterKey(), c.textWidth/2, briefKeyWidth)
-	name := c.keys.FitBetween(k.Name, keyWidth, max(keyWidth, c.textWidth-1))
-	return c.wrapWithSuffix(spans{k.pair(name, value)}, suffix, 1)[0]
 }
 
 func (k keyText) isSagaState() bool { return slices.Contains(k.card.facts.SagaKeys, k.Name) }
@@ -300,31 +297,6 @@ func (k keyText) hasVersionsBetweenReadAndNewest() bool {
 	return len(reads) > 0 && len(k.Versions) > 2 && reads[0].TS < k.Versions[1].TS
 }
 
-// newestWithCutKey formats the newest version on one row, for a key that the row above names:
-// "check…=1500000 @2".
-func (k keyText) newestWithCutKey() (line spans, fits bool) {
-	line = k.versionsLine(1)
-	name, isReadable := k.cutToFit(line)
-	line[0] = k.pair(name, k.Versions[0])
-	return line, isReadable && line.width() <= k.card.textWidth
-}
-
-// pairWithCutKey formats a value with as much of its key as fits on one row. If too little of the
-// key would be left, the key stays whole.
-func (k keyText) pairWithCutKey(v scene.Version) spans {
-	whole := spans{k.pair(k.label, v)}
-	if name, isReadable := k.cutToFit(whole); isReadable {
-		return spans{k.pair(name, v)}
-	}
-	return whole
-}
-
-// cutToFit shortens the key until a line that has its label fits on one row. It reports whether
-// enough is left to recognize the key.
-func (k keyText) cutToFit(line spans) (cut string, isReadable bool) {
-	return k.card.cutKey(k.Name, phrase.Width(k.label)+k.card.textWidth-line.width())
-}
-
 // addFormsOfOneValue adds the shortest forms, which have only the latest value.
 func (k keyText) addFormsOfOneValue(e *entry, value scene.Version, suffix span) {
 	c := k.card
@@ -335,20 +307,27 @@ func (k keyText) addFormsOfOneValue(e *entry, value scene.Version, suffix span) 
 		e.addForm(k.topic, c.wrap(k.versionsLine(1).withEllipsis(), unlimited)...)
 		return
 	}
+	if hasWriteIntent(k.Key) && intentWraps {
+		e.addForm(k.topic, k.twoRows(value, uncommitted)...)
+	}
 	// Only a value that is longer than a row is ever cut, and a changed column only after three.
 	if pair.width() >= max(c.textWidth, longValue) {
 		if !hasWriteIntent(k.Key) && value == k.Versions[0] {
-			e.addForm(k.topic, c.wrapWithSuffix(e.brief[:1], suffix, 1)...)
+			shortest := []spans{e.brief}
+			if c.isCut(shortest) {
+				shortest = k.fewestRows(value, suffix)
+			}
+			e.addForm(k.topic, shortest...)
 		}
 		if value == k.wholeLatestValue() {
-			e.addForm(k.topic, c.wrapWithSuffix(k.pairWithCutKey(value), suffix, 2)...)
+			e.addForm(k.topic, k.wrapPair(k.nameBeside(value), value, suffix, 2)...)
 		}
 	}
 	// The ellipsis after an intent is not worth a row.
 	if hasWriteIntent(k.Key) && pair.width()+len(uncommitted.Text) == c.textWidth {
 		suffix = uncommitted
 	}
-	e.addForm(k.topic, c.wrapWithSuffix(pair, suffix, maxWrappedRows)...)
+	e.addForm(k.topic, k.wrapPair(k.label, value, suffix, maxWrappedRows)...)
 }
 
 // intentLines formats the uncommitted value, or returns nil if there is none.
@@ -362,7 +341,7 @@ func (k keyText) intentLines() []spans {
 		return whole
 	}
 	value, _ := k.latestValue()
-	return c.wrapWithSuffix(spans{k.pair(k.label, value)}, suffix, maxWrappedRows)
+	return k.wrapPair(k.label, value, suffix, maxWrappedRows)
 }
 
 // abridged reduces a long SQL row to the columns in which it differs from another version.
@@ -476,7 +455,7 @@ func (k keyText) versionsRead() []detail.Read {
 func (k keyText) versionsLine(n int) spans {
 	newest := k.Versions[0]
 	line := append(make(spans, 0, n+2), k.pair(k.label, newest))
-	maxWidth := maxWrappedRows * k.card.textWidth
+	maxWidth := max(maxWrappedRows*k.card.textWidth, phrase.Width(k.label)+k.card.textWidth)
 	if k.omitsUnchanged || (!k.showsWholeValues && line.width() > maxWidth) {
 		line = cutValue([]spans{{k.pair(k.label, k.abridgedNewest())}}, maxWidth)
 	}
@@ -550,7 +529,7 @@ func (k keyText) differenceLines() []spans {
 		start = firstFit(c.textWidth, spans{start[0], {" " + first + " …", style.Text}}, start)
 	}
 	return slices.Concat(
-		[]spans{start.cut(c.textWidth)},
+		c.wrap(start, unlimited),
 		ending(changed, uncommitted),
 		ending(detail.ChangedColumns(newest.Value, k.Intent.Value), stamp),
 	)

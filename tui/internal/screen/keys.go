@@ -89,8 +89,12 @@ func fitKeysOfLines(lines []displayLine, w int) []displayLine {
 // briefKeyWidth is the width to which a path is cut where a row must hold much else.
 const briefKeyWidth = 10
 
-// fitKey returns a key as the card shows it. A long key is never wrapped. If it has to be cut at all,
-// it leaves room for what follows it, unless that needs more than half of the row.
+// minKeyWidth is the least width at which a cut key can be recognized.
+const minKeyWidth = 4
+
+// fitKey returns a key as the card shows it. If a long key has to be cut at all, it leaves room for
+// what follows it, unless that needs more than half of the row. It is wider than a row, and so wraps,
+// only if it cannot be told from the other keys in less.
 func (c *card) fitKey(key string, cellsAfter int) string {
 	if !keyfit.IsLong(key) || phrase.Width(key) < c.textWidth {
 		return key
@@ -102,7 +106,7 @@ func (c *card) fitKey(key string, cellsAfter int) string {
 	if room := c.textWidth - cellsAfter; room >= max(c.textWidth/2, briefKeyWidth) {
 		w = min(room, widest)
 	}
-	label := c.keys.FitBetween(key, w, widest)
+	label := c.keys.FitBetween(key, w, max(widest, keyfit.Width))
 	c.labels = append(c.labels, keyLabel{key, label})
 	return label
 }
@@ -135,16 +139,16 @@ func (c *card) cutLine(line spans) spans {
 	return line.cut(c.textWidth)
 }
 
-// labelAt returns the key with which a text of the card begins, or the zero value. It ignores a key
-// that is so short that any wording shows it whole.
+// labelAt returns the longest key or label with which a text of the card begins, or the zero value.
 func (c *card) labelAt(text string) keyLabel {
+	key := c.keys.KeyAt(text, 0)
+	longest := keyLabel{key, key}
 	for _, label := range c.labels {
-		if strings.HasPrefix(text, label.text) {
-			return label
+		if len(label.text) > len(longest.text) && strings.HasPrefix(text, label.text) {
+			longest = label
 		}
 	}
-	key := c.keys.KeyAt(text, briefKeyWidth)
-	return keyLabel{key, key}
+	return longest
 }
 
 // fitKeysIn applies fitKey to the long keys of a text, each of which the rest of its word follows.
@@ -161,7 +165,7 @@ func (c *card) briefKey(key string, cellsAfter int) string {
 	switch {
 	case keyfit.IsLong(key):
 		w := max(c.textWidth-cellsAfter, c.textWidth/3, briefKeyWidth)
-		return c.keys.FitBetween(key, w, max(w, keyfit.MaxShort))
+		return c.keys.FitBetween(key, w, max(w, keyfit.Width))
 	case keyfit.IsPath(key):
 		return c.keys.FitBetween(key, max(briefKeyWidth, c.textWidth/3), keyfit.MaxShort)
 	}
@@ -170,8 +174,7 @@ func (c *card) briefKey(key string, cellsAfter int) string {
 
 // cutKey fits a key to w cells, and reports whether enough is left to recognize it.
 func (c *card) cutKey(key string, w int) (cut string, isReadable bool) {
-	const minWidth = 4
-	if w < minWidth {
+	if w < minKeyWidth {
 		return key, false
 	}
 	return c.keys.TryFit(key, w)
