@@ -150,8 +150,8 @@ func describeResults(s *scene.Scene, note string) (list []string) {
 			list = append(list, sentence(r.Session+" ran "+r.Statement+": "+r.Answer, r.Detail))
 		}
 	}
-	for _, r := range facts.NewResults {
-		if linear.Of(r) != nil && !slices.Contains(s.Step.Tables, r) {
+	for _, r := range facts.PictureResults {
+		if !slices.Contains(s.Step.Tables, r) {
 			list = append(list, describeText(r)...)
 		}
 	}

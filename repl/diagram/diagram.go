@@ -2,7 +2,6 @@ package diagram
 
 import (
 	"strings"
-	"sync"
 
 	"conclave/engine"
 	"conclave/internal/draw/cells"
@@ -24,16 +23,16 @@ type Diagram struct {
 	Notes        []string // sentences that say what is not drawn
 
 	chart *sequence.Chart // that the rows show; nil if a caller has built them
-	// fitKeys returns the diagram with its long keys fitted. It is nil unless an item has a whole long key.
-	fitKeys func() *Diagram
+	// hasWholeKeys means that an item has a long key that is not fitted yet.
+	hasWholeKeys bool
 }
 
 // fitted returns the diagram as it is rendered.
 func (d *Diagram) fitted() *Diagram {
-	if d.fitKeys == nil {
-		return d
+	if d.hasWholeKeys {
+		return layOut(d.chart)
 	}
-	return d.fitKeys()
+	return d
 }
 
 // isOfTxn reports whether the diagram comes from a trace, and is not that of a Raft group.
@@ -245,9 +244,7 @@ func layOut(c *sequence.Chart) *Diagram {
 // layOutWhole is like layOut, but fits the long keys only once the diagram is rendered.
 func layOutWhole(c *sequence.Chart) *Diagram {
 	d := newDiagram(c)
-	if len(c.LongKeys()) > 0 {
-		d.fitKeys = sync.OnceValue(func() *Diagram { return layOut(c) })
-	}
+	d.hasWholeKeys = len(c.LongKeys()) > 0
 	return d
 }
 

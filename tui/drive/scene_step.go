@@ -7,6 +7,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/explain/recordtext"
 	"conclave/internal/text/keyfit"
+	"conclave/internal/text/linear"
 	"conclave/repl/lang"
 	"conclave/tui/internal/detail"
 	"conclave/tui/internal/focus"
@@ -98,7 +99,7 @@ func (b *sceneBuilder) step(s *scene.Scene) detail.Step {
 		step.Omitted = max(d.numStepResults-len(d.recentResults), 0)
 	}
 	b.addResults(&step)
-	detail.FactsOf(&step).NewResults = lastN(b.driver.recentResults, b.driver.numStepResults)
+	b.addPictureResults(&step)
 	for _, c := range b.clients {
 		if len(c.Waits) > 0 {
 			step.Waiting = append(step.Waiting, c.Name)
@@ -171,6 +172,16 @@ func (b *sceneBuilder) focusOnLastCommit() {
 				b.focus.Txns = append(b.focus.Txns, v.Txn)
 			}
 			return
+		}
+	}
+}
+
+// addPictureResults adds the results of the latest step whose text has a picture.
+func (b *sceneBuilder) addPictureResults(step *detail.Step) {
+	facts := detail.FactsOf(step)
+	for _, r := range lastN(b.driver.recentResults, b.driver.numStepResults) {
+		if linear.Of(r) != nil {
+			facts.PictureResults = append(facts.PictureResults, r)
 		}
 	}
 }

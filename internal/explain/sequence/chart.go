@@ -34,22 +34,30 @@ type Chart struct {
 	// decisionLSNs has, by node, the LSN of the record whose durability is the commit point, if there is one.
 	decisionLSNs map[string]uint64
 
-	// keys has the keys of the chart's part of the trace, and longKeys has the long ones that its labels name.
-	keys     *keyfit.Set
-	longKeys []string
+	// longKeys has the long keys that the labels name. If there are any, keys has all keys of the chart's part
+	// of the trace.
+	longKeys, keys []string
 }
 
 // findLongKeys marks the events whose labels have a long key.
-func (c *Chart) findLongKeys() {
+func (c *Chart) findLongKeys(trace []engine.TraceView) {
+	var all []string
+	keys := keyfit.Lazy(func() []string {
+		all = txntrace.KeysOf(trace, lang.Escape)
+		return all
+	})
 	for i := range c.Events {
 		e := &c.Events[i]
 		for _, label := range e.Labels {
-			c.keys.Replace(label, func(key string) string {
+			keys.Replace(label, func(key string) string {
 				e.HasLongKey = true
 				c.longKeys = append(c.longKeys, key)
 				return key
 			})
 		}
+	}
+	if c.longKeys != nil {
+		c.keys = all
 	}
 }
 
@@ -64,7 +72,7 @@ func (c *Chart) Fitted() *Chart {
 	}
 	fitted := *c
 	fitted.Events = slices.Clone(c.Events)
-	fitKeys(fitted.Events, c.keys)
+	fitKeys(fitted.Events, keyfit.Of(c.keys...))
 	return &fitted
 }
 
@@ -107,8 +115,7 @@ func Of(trace []engine.TraceView, nodes []string, txn uint64, name func(txn uint
 	if len(c.Events) == 0 {
 		return c
 	}
-	c.keys = keyfit.Lazy(func() []string { return txntrace.KeysOf(trace, lang.Escape) })
-	c.findLongKeys()
+	c.findLongKeys(trace)
 	c.Participants = participantNodes(col.model)
 	c.Doubts = col.doubts()
 	if commit := col.model.CommitPoint(); commit != nil {

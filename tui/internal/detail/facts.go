@@ -64,8 +64,8 @@ type Facts struct {
 	// ShorterStops has other wordings of Stop for a narrow screen, longest first.
 	ShorterStops []string
 
-	// NewResults has the results of the latest step, from which the web page words their pictures.
-	NewResults []*result.Result
+	// PictureResults has the results of the latest step that have a picture, which the web page words.
+	PictureResults []*result.Result
 	// AlarmPictures has the words for the pictures within the alarms.
 	AlarmPictures []linear.Alternative
 
