@@ -56,8 +56,8 @@ func (hooks) Serial(c *Cluster, txn uint64) uint64 {
 	return uint64(clientsOf(c).History.Reserved.Serial(base.TxnID(txn)))
 }
 
-// TxnSpan returns the IDs of the first and the latest transaction that have begun, or zeros if none has.
-// The writer of the sites' initial values does not count.
+// TxnSpan returns the IDs of the first and the latest transaction that have begun, or zeros if
+// none has. The writer of the sites' initial values does not count.
 func (hooks) TxnSpan(c *Cluster) (first, latest uint64) {
 	defer lock(c).Unlock()
 	reserved := clientsOf(c).History.Reserved

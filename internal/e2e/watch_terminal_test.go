@@ -220,6 +220,18 @@ func TestWatchWaitsForALoad(t *testing.T) {
 	l.shows("step 4 of 4", "more")
 }
 
+func TestWatchWaitsForALesson(t *testing.T) {
+	l := newAuthorShell(t, talk)
+	l.run("conclave dash --watch talk.kv --step 2")
+	l.shows("step 2 of 6")
+	l.Type(":LESSON in-doubt\r")
+	l.shows("in-doubt", "step 0 of")
+	l.save("talk.kv", talk+"GET zoe\n")
+	l.shows("in-doubt", "the reload waits for you to return: type LESSON talk.kv")
+	l.Type(":LESSON talk.kv\r")
+	l.shows("talk", "of 7")
+}
+
 func TestWatchStopsBeforeAnEffect(t *testing.T) {
 	l := newAuthorShell(t, talk)
 	l.run("conclave dash --watch talk.kv --step 5")
