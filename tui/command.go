@@ -184,6 +184,7 @@ func runWithNewSessions(o *repl.Options, w *World) int {
 	}
 	w.Complete = repl.Completion(func() *session.Sessions { return w.Sessions }, o.Lessons)
 	w.applyColourFlag(o.Colour, o.LookupEnv)
+	w.symbols = chooseSymbols(o.LookupEnv)
 	w.finishedLessons = quiz.OpenProgress(o.LookupEnv)
 	return runUntilExit(o, w)
 }
@@ -331,6 +332,7 @@ func Dashboard(s *repl.Screen) error {
 		Running: s.Running,
 	}
 	w.applyColourFlag(s.Colour, s.LookupEnv)
+	w.symbols = chooseSymbols(s.LookupEnv)
 	w.Complete = repl.Completion(func() *session.Sessions { return w.Sessions }, s.Lessons)
 	w.finishedLessons = quiz.OpenProgress(s.LookupEnv)
 	if s.Lesson != "" {

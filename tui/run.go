@@ -84,6 +84,7 @@ type World struct {
 	startTheme        string // the theme to start with in place of Theme, or ""
 	// keepsAttributes means that the screen uses bold, faint and reverse video even if Profile is NoColour.
 	keepsAttributes bool
+	symbols         symbolChoice
 }
 
 // Run shows the dashboard until the user quits. It returns the script's failure if the script is in
@@ -103,8 +104,10 @@ func Run(w *World) (*session.Failure, error) {
 	}
 	w.output = &sharedOutput{File: w.Out}
 	m, root := newProgramModel(w)
-	if w.Terminal != nil && webpage.Current == nil {
-		root = &terminalModel{inner: root}
+	m.uiState.IsASCII = w.symbols == asciiSymbols
+	root = &terminalModel{
+		inner: root, state: m.uiState, query: func() { w.queryTerminal(p) },
+		isNative: w.Terminal != nil && webpage.Current == nil,
 	}
 	options := []tea.ProgramOption{
 		tea.WithInput(w.In), tea.WithOutput(w.output), tea.WithAltScreen(), tea.WithFPS(30),
@@ -131,7 +134,6 @@ func Run(w *World) (*session.Failure, error) {
 			}
 		})
 		defer unregister()
-		w.queryBackground(p)
 	}
 	if w.Quit != nil {
 		w.Quit(p.Quit)

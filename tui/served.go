@@ -51,6 +51,7 @@ type refreshTick struct{}
 func serveDashboard(s *repl.Screen) error {
 	w := &World{Theme: defaultTheme(s.LookupEnv), served: s.Served, followsBackground: true}
 	w.applyColourFlag(s.Colour, s.LookupEnv)
+	w.symbols = chooseSymbols(s.LookupEnv)
 	closeTerminal, err := openTerminal(
 		&repl.Options{Stdin: s.Served.Stdin, Stdout: s.Out, LookupEnv: s.LookupEnv}, w)
 	if err != nil {

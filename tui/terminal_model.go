@@ -2,25 +2,70 @@ package tui
 
 import (
 	"strings"
+	"unicode/utf8"
 
 	tea "github.com/charmbracelet/bubbletea"
 	"github.com/charmbracelet/x/ansi"
 
+	"conclave/internal/text/ascii"
 	"conclave/internal/text/phrase"
+	"conclave/tui/internal/screen"
 )
 
-// terminalModel adapts each frame of a model to a real terminal. That is the last step before Bubble
-// Tea, so a saved screen and the web page get the frame as it was painted.
-type terminalModel struct{ inner tea.Model }
+// terminalModel adapts each frame of a model to the terminal. That is the last step before Bubble Tea,
+// so a saved screen has the frame as it was painted.
+type terminalModel struct {
+	inner tea.Model
+	// state is that of the dashboard's screen. It says whether the symbols become ASCII.
+	state *screen.State
+	// isNative means that the frames go to a terminal of the operating system, and not to a web page.
+	isNative bool
+	// query asks the terminal about itself.
+	query func()
+}
 
-func (m *terminalModel) Init() tea.Cmd { return m.inner.Init() }
+func (m *terminalModel) Init() tea.Cmd {
+	// Bubble Tea has entered the alternate screen, and has yet to draw on it.
+	m.query()
+	return m.inner.Init()
+}
 
 func (m *terminalModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
+	if _, areWide := msg.(wideSymbolsMsg); areWide {
+		m.state.IsASCII = true
+		// The rows of an earlier frame may have wrapped.
+		return m, tea.ClearScreen
+	}
 	m.inner, cmd = m.inner.Update(msg)
 	return m, cmd
 }
 
-func (m *terminalModel) View() string { return realign(m.inner.View()) }
+func (m *terminalModel) View() string {
+	frame := m.inner.View()
+	if m.state.IsASCII {
+		frame = ascii.Replace(frame)
+	}
+	if !m.isNative {
+		return frame
+	}
+	frame = realign(frame)
+	if m.state.IsASCII {
+		frame = withoutWrapping(frame)
+	}
+	return frame
+}
+
+// withoutWrapping keeps each row of a frame that is not all ASCII from wrapping, which would displace the
+// rows below it. A terminal that widens our symbols also widens letters such as é and я.
+func withoutWrapping(frame string) string {
+	rows := strings.Split(frame, "\n")
+	for y, row := range rows {
+		if utf8.RuneCountInString(row) < len(row) {
+			rows[y] = ansi.ResetModeAutoWrap + row + ansi.SetModeAutoWrap
+		}
+	}
+	return strings.Join(rows, "\n")
+}
 
 // realign makes each glyph of a frame start in its own column, however wide the terminal draws the
 // glyphs before it. The only escape sequences in frame are those of styles (SGR).

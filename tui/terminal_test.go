@@ -95,8 +95,10 @@ func TestNoTerminalQueries(t *testing.T) {
 		t.Errorf("output = %q", s.Wrote())
 	}
 	s = startOnPty(t, nil, "dash").Expect("interactive").Typed("\x04").Ends(0)
+	// The dashboard's own query, for the width of a symbol, comes once.
+	others := bytes.Replace(s.Wrote(), []byte("·\x1b[6n"), nil, 1)
 	for _, query := range []string{"\x1b]1", "\x1b[6n", "\x1b[c", "\x1b[>"} {
-		if bytes.Contains(s.Wrote(), []byte(query)) {
+		if bytes.Contains(others, []byte(query)) {
 			t.Errorf("the output contains the query %q", query)
 		}
 	}

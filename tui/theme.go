@@ -45,16 +45,21 @@ func (w *World) applyColourFlag(c repl.Colour, lookup func(string) (string, bool
 	w.keepsAttributes = c != repl.ColourNever
 }
 
-// backgroundMsg is the terminal's answer to queryBackground.
+// backgroundMsg is the terminal's answer about its background.
 type backgroundMsg struct{ isLight bool }
 
-// queryBackground asks the terminal for its background, if the theme depends on that. A web page
-// is not asked, because it keeps COLORFGBG up to date.
-func (w *World) queryBackground(p *tea.Program) {
+// queryTerminal asks the terminal for the width of a symbol, and for its background, as far as the
+// screen depends on them. A web page is not asked for its background, because it keeps COLORFGBG up to date.
+func (w *World) queryTerminal(p *tea.Program) {
+	if w.Terminal == nil {
+		return
+	}
+	hooks := terminal.Internal(hooktype.Key{})
+	if w.symbols == measuredSymbols {
+		hooks.QuerySymbolWidth(w.Terminal, func() { p.Send(wideSymbolsMsg{}) })
+	}
 	if w.followsBackground && w.Profile != style.NoColour && webpage.Current == nil {
-		terminal.Internal(hooktype.Key{}).QueryBackground(w.Terminal, func(isLight bool) {
-			p.Send(backgroundMsg{isLight})
-		})
+		hooks.QueryBackground(w.Terminal, func(isLight bool) { p.Send(backgroundMsg{isLight}) })
 	}
 }
 

@@ -25,6 +25,9 @@ type backgroundQuery struct {
 	numUnanswered int
 	deadline      time.Time
 	report        func(isLight bool)
+
+	// width is sent before the other requests.
+	width widthQuery
 }
 
 // QueryBackground asks t for its background colour, and returns at once. If the terminal answers,
@@ -44,11 +47,13 @@ func (hooks) QueryBackground(t *Terminal, report func(isLight bool)) {
 
 // isReplyDue reports whether a reply is probably in flight.
 func (q *backgroundQuery) isReplyDue() bool {
-	return q.numUnanswered > 0 && time.Now().Before(q.deadline)
+	isAwaited := q.numUnanswered > 0 || q.width.isAwaited
+	return isAwaited && time.Now().Before(q.deadline)
 }
 
 // takeReplies handles the whole replies in input, however late they are, and returns the rest.
 func (q *backgroundQuery) takeReplies(input []byte) []byte {
+	input = q.width.takeReply(input)
 	for q.numUnanswered > 0 {
 		var background, attributes string
 		background, input = cutSequence(input, backgroundPrefix)
@@ -61,6 +66,7 @@ func (q *backgroundQuery) takeReplies(input []byte) []byte {
 		}
 		if strings.HasSuffix(attributes, "c") {
 			q.numUnanswered--
+			q.width.isAwaited = false
 		}
 	}
 	return input

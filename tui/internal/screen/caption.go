@@ -27,12 +27,13 @@ func (p *painter) captionRows() []string {
 	width, usualRows := grid.CaptionWidth(p.c.W), grid.CaptionLines(p.c.H)
 	// The upper half of the screen is for the cards and the picture.
 	limit := p.c.H/2 - maxFooterRows
+	caption := p.ui.state.comparisonsOfEach(p.s.Caption)
 	if !p.ui.state.HasQuestion {
-		return wrapCaption(p.s.Caption, width, usualRows, limit)
+		return wrapCaption(caption, width, usualRows, limit)
 	}
 	const tableRows, resultRows = 1, 1
 	limit = max(limit, p.sharedRows()-minRegionRows-tableRows-p.divider.height()-resultRows)
-	rows := wrapCaption(p.s.Caption, width, min(usualRows, limit), math.MaxInt)
+	rows := wrapCaption(caption, width, min(usualRows, limit), math.MaxInt)
 	if len(rows) <= limit {
 		return rows
 	}

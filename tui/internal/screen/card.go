@@ -26,10 +26,17 @@ type card struct {
 	marks []detail.Mark      // those of Step.Marks for which it has an entry
 
 	checkpointEntry *entry // among those of the log, or nil
+
+	// isASCII is State.IsASCII.
+	isASCII bool
 }
 
 func (p *painter) newCard(n *scene.Node) *card {
-	return &card{Card: p.s.Step.Cards[n.Name], node: n, facts: p.nodeFacts(n), keys: p.sceneKeys()}
+	c := &card{Card: p.s.Step.Cards[n.Name], node: n, facts: p.nodeFacts(n), keys: p.sceneKeys()}
+	if p.ui.state.IsASCII {
+		c.useASCII()
+	}
+	return c
 }
 
 // chooseCards sets p.cards to the cards of the n nodes with the lowest nodeRank, in node order.

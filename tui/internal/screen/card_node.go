@@ -10,6 +10,7 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/draw/rafttable"
 	"conclave/internal/protocol/timestamp"
+	"conclave/internal/text/ascii"
 	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
 	"conclave/tui/style"
@@ -101,9 +102,13 @@ func addClock(c *card) {
 	if clock.Error != 0 {
 		earliest := span{timestamp.Millis(clock.Physical - clock.Error), ink}
 		latest := span{timestamp.Millis(clock.Physical + clock.Error), ink}
+		between := " ≤ t ≤ "
+		if c.isASCII {
+			between = ascii.ExpandComparisons(between)
+		}
 		text = firstFit(c.textWidth,
 			spans{{"earliest ", style.Dim}, earliest, {", latest ", style.Dim}, latest},
-			spans{earliest, {" ≤ t ≤ ", style.Dim}, latest},
+			spans{earliest, {between, style.Dim}, latest},
 			spans{earliest, {" to ", style.Dim}, latest})
 		c.addLine(clockPart, topicClock, text...)
 	}

@@ -45,7 +45,7 @@ var placeholders = []string{
 	// The ellipses of "1…5" and "… 5 more" do not match.
 	"<ellipsis>", `[^\d\s]…|\d…\D| …\s\D`,
 	// A card's title has a key range: "n1 keys < j", "[n2] j–r" or "n2 j ≤".
-	"<key range>", `\bn\d+\]? +(leads |led )?(keys )?(< |≥ |\S+–|\S+ ≤)`,
+	"<key range>", `\bn\d+\]? +(leads |led )?(keys )?(< |≥ |>= |\S+–|\S+ ≤|\S+ <=)`,
 	// What follows is in the first row.
 	"<header>", `\A.*`,
 	"<below header>", `\n.*`,
@@ -87,7 +87,7 @@ var glossary = []term{
 	{"not known here", "never told, or forgotten"},
 	{"on disk:", "its last durable record"},
 	{"jumped to", "a message moved its clock"},
-	{"≤ t ≤", "TrueTime's interval"},
+	{"≤ t ≤|<= t <=", "TrueTime's interval"},
 	{"{r<n>}<no bracket>", "a range of keys"},
 	{"r<n>(<key>)", "T$n reads $key"},
 	{"w<n>(<key>)", "T$n writes $key"},

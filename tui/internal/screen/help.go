@@ -1,6 +1,8 @@
 package screen
 
 import (
+	"slices"
+
 	"github.com/charmbracelet/bubbles/key"
 
 	"conclave/internal/text/phrase"
@@ -20,6 +22,10 @@ func (p *painter) helpLines(w int) (lines []displayLine) {
 		lines = append(textLines(join, w), newLine())
 	}
 	if terms := p.ui.state.Terms; terms != nil {
+		terms = slices.Clone(terms)
+		for i := range terms {
+			terms[i].Key = p.ui.state.comparisons(terms[i].Key)
+		}
 		lines = append(lines, termLines(terms, w, height-len(lines))...)
 		lines = append(lines, newLine())
 	}

@@ -103,6 +103,9 @@ func (p *painter) drawOverlay(o *Overlay) {
 	a.Fill(style.Text)
 	inside := a.Box(canvas.Round, style.Accent)
 	inset(a, cornerWidth).Put(0, 0, padded(o.Title), style.Strong)
+	if o.Kind == HelpKeys {
+		p.drawASCIINote(a)
+	}
 	const markCell = 1
 	text := inside.In(canvas.Rect{Y: box.padding, W: inside.W - overlayInset, H: inside.H})
 	v := &o.viewport

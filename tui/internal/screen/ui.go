@@ -41,6 +41,9 @@ type State struct {
 	// HasQuestion means that the caption ends with a question, and its choices or its verdict.
 	HasQuestion bool
 
+	// IsASCII means that the symbols of each frame will be replaced by ASCII characters.
+	IsASCII bool
+
 	// JoinHelp says how to connect to the server. The help overlay starts with these lines.
 	JoinHelp []string
 	// NumTerminals counts the terminals that are connected to the server.
