@@ -41,7 +41,8 @@ func createExampleDir(dir string) error {
 // example that it cannot write on stderr.
 func (r *Report) writeExamples(dir string, stderr io.Writer) (paragraph string, isComplete bool) {
 	if len(r.examples) == 0 {
-		return "\nNo example was written: no result is listed, and no state is blocked.\n", true
+		return "\nNo example was written: no result is listed, and no state is blocked.\n" +
+			"To see the final values, let a session read them.\n", true
 	}
 	var written []string
 	for i, name := range r.exampleNames() {

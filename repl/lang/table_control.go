@@ -199,7 +199,8 @@ var checkRows = []Row{
 		Text: "Runs the model checker on a small script: it tries every possible order of events, " +
 			"with up to the given numbers of crashes, dropped messages and duplicated messages. " +
 			"With EXPECT, the script's expectations must hold in every order. HELP set-up says which " +
-			"statements are explored, and HELP reduction which orders are skipped.",
+			"statements are explored, and HELP reduction which orders are skipped. The command conclave explore " +
+			"--examples DIR writes a script for each possible result.",
 		Example: "EXPLORE transfer.kv CRASHES 1"},
 	{Form: "COMPARE file [UNDER name ...]", Stmt: Compare{}, Does: Inspects | Unsaved,
 		Text: "Runs a script or lesson once per configuration, each on a fresh cluster, and shows " +
