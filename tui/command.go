@@ -248,19 +248,14 @@ func runUntilExit(o *repl.Options, w *World) int {
 	case err != nil:
 		fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(err.Error()))
 		return 1
-	case failed != nil:
+	case failed != nil || len(w.passedErrors) > 0:
 		w.reportFailures(o.Stderr, failed)
 		return 1
-	}
-	code := 0
-	if len(w.passedErrors) > 0 {
-		w.reportFailures(o.Stderr, nil)
-		code = 1
 	}
 	if resume := w.launch.resumeCommand; resume != "" {
 		fmt.Fprintln(o.Stderr, "conclave: to continue there, run\n  "+resume)
 	}
-	return code
+	return 0
 }
 
 // reportFailures prints the errors that the script has passed, and then its failure, which may be nil.

@@ -28,6 +28,9 @@ type reloader struct {
 	shown, pending *watch.Version
 	// obstacle is the notice that says why pending is not shown, or "".
 	obstacle string
+	// offScriptAt is the user's place while pending waits for typed statements to be undone, or nil. The key u
+	// also undoes the script's steps after those statements, and the reload then returns here.
+	offScriptAt *player.Position
 	// latest is the latest reload, or nil. Only its job may use it while isReloading is set.
 	latest      *reload
 	isReloading bool
@@ -44,6 +47,8 @@ type reload struct {
 	changedStep, numSteps int
 	// stoppedBefore is the statement that the reload has not passed, or nil.
 	stoppedBefore *watch.Effect
+	// hasFailedEarly means that the script has failed before the user's place.
+	hasFailedEarly bool
 }
 
 func seekerOf(d *drive.Driver) player.Seeker { return d.Player().(player.Seeker) }
@@ -71,11 +76,15 @@ func (r *reloader) update(news *string) (cmd tea.Cmd) {
 		if effect := r.latest.stoppedBefore; effect != nil {
 			m.pause()
 			m.notice = describeStop(effect)
+		} else if r.latest.hasFailedEarly {
+			m.notice = "the reload stops at this failure: correct it and save, to return to your step"
 		}
 	}
 	switch {
 	case r.pending == nil:
+		r.offScriptAt = nil
 	case r.pending.Err != nil:
+		r.offScriptAt = nil
 		r.setObstacle("not reloaded: " + r.pending.Err.Error())
 	case r.pending.Equal(r.shown) && m.questions.script == r.shown.Script:
 		r.pending = nil
@@ -87,6 +96,8 @@ func (r *reloader) update(news *string) (cmd tea.Cmd) {
 		r.setObstacle(r.describeWait())
 		if r.obstacle == "" {
 			cmd = r.start()
+		} else {
+			r.notePlace()
 		}
 	}
 	if r.isReloading {
@@ -95,6 +106,15 @@ func (r *reloader) update(news *string) (cmd tea.Cmd) {
 	// The footer takes over from the notice, which the next key removes.
 	m.uiState.FooterNotice = cmp.Or(onlyIf(m.notice != r.obstacle, r.obstacle), *news)
 	return cmd
+}
+
+// notePlace sets offScriptAt while a reload waits.
+func (r *reloader) notePlace() {
+	r.offScriptAt = nil
+	if d := r.m.driver; d.Script() == r.shown.Script {
+		place := seekerOf(d).Position()
+		r.offScriptAt = &place
+	}
 }
 
 // setObstacle shows a new obstacle as the notice, unless a dialog has that row.
@@ -135,6 +155,8 @@ func (r *reloader) start() tea.Cmd {
 		return nil
 	}
 	old, oldVersion, previous := m.driver, r.shown, r.latest
+	offScriptAt := r.offScriptAt
+	r.offScriptAt = nil
 	outcome := &reload{script: edited.Script}
 	r.shown = edited
 	r.latest = outcome
@@ -142,6 +164,9 @@ func (r *reloader) start() tea.Cmd {
 	m.replaceDriver(drive.New(sess, edited.Script))
 	return m.submit(func(d *drive.Driver) error {
 		here, outline := bookmarkOf(old), watch.Outline(seekerOf(d).Outline())
+		if offScriptAt != nil {
+			here.Position = *offScriptAt
+		}
 		bookmark := here
 		hasStayed := previous != nil && previous.script == old.Script() && previous.reached == here.Position
 		if hasStayed {
@@ -176,6 +201,7 @@ func (r *reload) seek(d *drive.Driver, outline watch.Outline, target player.Posi
 		}
 	}
 	r.reached = seekerOf(d).Position()
+	r.hasFailedEarly = d.Failed() != nil && outline.StepAt(r.reached) < outline.StepAt(target)
 	return err
 }
 

@@ -179,7 +179,7 @@ func TestWatchReturnsAfterAShortOrFailingScript(t *testing.T) {
 	l.save("talk.kv", "SAY first caption\nPUT ann 1\n")
 	l.shows("step 2 of 2", "it now ends after step 2")
 	l.save("talk.kv", strings.Replace(talk, "=> 1", "=> 9", 1))
-	l.shows("step 4 of 6", "failed")
+	l.shows("step 4 of 6", "failed", "expected 9", "correct it and save")
 	l.save("talk.kv", "PUT new 0\n"+talk)
 	l.shows("step 6 of 7", "PUT zoe 3")
 	if got := l.quit("q", "0"); got != "conclave dash talk.kv --watch --step 6" {
@@ -203,6 +203,20 @@ func TestWatchWaitsForTypedStatements(t *testing.T) {
 	l.shows("step 2 of 8", ": GET an", "the first change is in step 8")
 	l.Type("n\r")
 	l.shows("GET ann", "→ 1")
+}
+
+func TestWatchReturnsToThePlaceBeforeAnUndo(t *testing.T) {
+	l := newAuthorShell(t, talk)
+	l.run("conclave dash --watch talk.kv --step 2")
+	l.shows("step 2 of 6")
+	l.Type(":GET ann\r")
+	l.shows("off script")
+	l.Type(" ")
+	l.shows("step 3 of 6")
+	l.save("talk.kv", talk+"GET zoe\n")
+	l.shows("step 3 of 6", "press u")
+	l.Type("u")
+	l.shows("step 3 of 7")
 }
 
 func TestWatchWaitsForALoad(t *testing.T) {
