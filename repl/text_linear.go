@@ -34,8 +34,11 @@ func appendRowsAsSentences(dst []byte, tab *result.Table) []byte {
 	for _, row := range tab.Rows {
 		var parts []string
 		for c := range row {
-			if text := celltext.Of(tab, row, c); text != "" {
-				parts = append(parts, strings.TrimSpace(tab.Columns[c].Name+" "+text))
+			text, column := celltext.Of(tab, row, c), tab.Columns[c]
+			// A screen reader may skip a dash, and the next cell would then seem to be this column's.
+			isPlaceholder := text == "-" && !column.Data && !column.SQL
+			if text != "" && !isPlaceholder {
+				parts = append(parts, strings.TrimSpace(column.Name+" "+text))
 			}
 		}
 		dst = append(append(dst, strings.Join(parts, "; ")...), ".\n"...)

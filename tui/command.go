@@ -212,7 +212,8 @@ func checkStep(step int, script *drive.Script) error {
 }
 
 var errDumbTerminal = errors.New(
-	"the dashboard needs a terminal with cursor control, but TERM says that this one has none")
+	"the dashboard needs a terminal with cursor control, but TERM says that this one has none. " +
+		"conclave lesson works on any terminal")
 
 // stdinName is the file name of standard input, and so of every typed statement.
 const stdinName = "-"

@@ -17,6 +17,7 @@ import (
 	"conclave/internal/osfile/signals"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/text/ascii"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 	"conclave/internal/text/progress"
 	"conclave/repl"
@@ -179,10 +180,18 @@ func (r *runner) showEnd(results []check.Result) {
 	case results[failed].Failure.CannotRun:
 		fmt.Fprint(r.out.Stderr, report.Stage(results[failed]))
 	case r.isGrading():
-		r.show("\n" + ascii.ReplaceIfOn(r.out.LookupEnv, report.Stage(results[failed])))
+		r.show("\n" + r.describeStage(results[failed]))
 	default:
-		r.show(ascii.ReplaceIfOn(r.out.LookupEnv, report.Stage(results[failed])))
+		r.show(r.describeStage(results[failed]))
 	}
+}
+
+// describeStage returns the report of a stage, in the form that the environment asks for.
+func (r *runner) describeStage(result check.Result) string {
+	if linear.IsRequested(r.out.LookupEnv) {
+		return report.LinearStage(result)
+	}
+	return ascii.ReplaceIfOn(r.out.LookupEnv, report.Stage(result))
 }
 
 func (opts *options) writeFiles(o *repl.Options, results []check.Result) error {

@@ -10,7 +10,7 @@ import (
 
 func init() { linear.OfDiagram = func(d any) string { return d.(*Diagram).sentences() } }
 
-// sentences returns the diagram of a trace as linear text. It has a numbered line for each item, in the order of
+// sentences returns the diagram as linear text. It has a numbered line for each item, in the order of
 // the drawing, and a line with the time wherever that changes.
 func (d *Diagram) sentences() string {
 	title := linear.Sentence(strings.TrimSuffix(d.Name()+": "+d.subtitle(), ": "))
@@ -100,6 +100,8 @@ func (n *narrator) describe(item *Item) string {
 		return node + " reaches the commit point"
 	case item.Kind == Crash && item.Type != "":
 		return node + " crashes at " + item.Type
+	case item.Kind == Crash && n.chart == nil: // a caller has built the row
+		return node + " " + label
 	case item.Kind == Crash:
 		return node + " crashes"
 	case item.Kind == Blocked:

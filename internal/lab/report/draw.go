@@ -9,6 +9,7 @@ import (
 	"conclave/internal/lab/check"
 	"conclave/internal/lab/wire"
 	"conclave/internal/text/kvtext"
+	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 )
@@ -271,4 +272,16 @@ func (d *drawing) lines() (lines []string) {
 		legend = append(legend, "» your output")
 	}
 	return append(lines, phrase.Fill(legend, "   ", width)...)
+}
+
+// sentences returns the diagram as linear text.
+func (d *drawing) sentences() []string {
+	worded := d.diagram("")
+	for i, r := range d.rows {
+		if r.print != "" {
+			worded.Rows[i].Items[0].Labels = []string{"your program prints " + r.print}
+		}
+	}
+	// The first line is the title, which names only one transaction.
+	return strings.Split(strings.TrimSpace(linear.OfDiagram(worded)), "\n")[1:]
 }

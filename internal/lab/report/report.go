@@ -89,7 +89,12 @@ func faultsText(prefix string, faults int) string {
 }
 
 // Stage returns the headline of a stage, and the details of its failure.
-func Stage(r check.Result) string {
+func Stage(r check.Result) string { return stage(r, (*drawing).lines) }
+
+// LinearStage is like Stage, but has sentences in place of the diagram, for a screen reader.
+func LinearStage(r check.Result) string { return stage(r, (*drawing).sentences) }
+
+func stage(r check.Result, render func(*drawing) []string) string {
 	f, t := r.Failure, new(text)
 	if f == nil {
 		t.WriteString(Headline(r))
@@ -108,7 +113,7 @@ func Stage(r check.Result) string {
 	}
 	if drawn := draw(r.Stage, f.Run); len(drawn.rows) > 0 {
 		t.lines("")
-		t.lines(drawn.lines()...)
+		t.lines(render(drawn)...)
 		for _, note := range notes(r) {
 			t.paragraph("%s", note)
 		}

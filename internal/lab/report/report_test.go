@@ -58,6 +58,9 @@ func TestReports(t *testing.T) {
 			r := run(t, options, stage)
 			checkSafe(t, r)
 			golden.Hold(t, filepath.Join("testdata", strings.Fields(options)[0]+".txt"), Stage(r))
+			if options == "answers-before-log prints" || options == "does-not-log-yes" {
+				golden.Hold(t, filepath.Join("testdata", strings.Fields(options)[0]+"-linear.txt"), LinearStage(r))
+			}
 		})
 	}
 }
