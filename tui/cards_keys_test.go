@@ -261,6 +261,7 @@ func (run *keyRun) isTooNarrow(card cardText, part, key string) bool {
 func (run *keyRun) cardFaults(card cardText) (faults []string, numKeys int) {
 	isForeign := func(r rune) bool { return r > unicode.MaxLatin1 && unicode.IsLetter(r) }
 	for _, part := range []string{"phase", "versions", "locks", "WAL"} {
+		isTooWide := func(key string) bool { return run.isTooNarrow(card, part, key) }
 		for _, word := range run.wordsOf(card.parts[part]) {
 			if notKey.MatchString(word) {
 				continue
@@ -269,7 +270,7 @@ func (run *keyRun) cardFaults(card cardText) (faults []string, numKeys int) {
 			switch {
 			case len(like) == 1:
 				numKeys++
-			case len(like) > 1 && !run.isTooNarrow(card, part, like[0]):
+			case len(like) > 1 && !slices.ContainsFunc(like, isTooWide):
 				faults = append(faults, fmt.Sprintf("in %s, %s could be %s or %s", part, word, like[0], like[1]))
 			case like == nil && strings.ContainsFunc(word, isForeign) && keysLike(word, run.keys) == nil:
 				faults = append(faults, fmt.Sprintf("in %s, %s is part of no key", part, word))

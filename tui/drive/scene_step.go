@@ -125,14 +125,16 @@ func (b *sceneBuilder) keysInTexts() (keys []string) {
 	for i := range b.summaries {
 		summary := &b.summaries[i]
 		for k := range summary.Log {
+			// A card may have to cut even a short key among the first of a record, which it lists.
+			// A key of a few letters is not worth its cost in each frame.
+			const maxListed, fewLetters = 5, 6
+			position := 0
 			for key := range recordtext.Keys(&summary.Log[k].Payload) {
-				add(key)
-			}
-			// A card may have to cut even a short key of the writes that it lists.
-			for _, w := range b.listedWrites(&summary.Log[k].Payload) {
-				if !keyfit.IsLong(w.Key) {
-					keys = append(keys, lang.Escape(w.Key))
+				position++
+				if position <= maxListed && len(key) > fewLetters && !keyfit.IsLong(key) {
+					keys = append(keys, lang.Escape(key))
 				}
+				add(key)
 			}
 		}
 		for k := range summary.Parts {

@@ -58,16 +58,19 @@ func (k keyText) twoRows(v scene.Version, suffix span) []spans {
 	return k.wrapPair(name, v, suffix, 2)
 }
 
-// wrapPair wraps a key with its value and a suffix. It cuts the value to maxRows rows, but takes more
-// rows if the key needs them.
+// wrapPair wraps a key with its value and a suffix. It cuts the value, but never the key.
 func (k keyText) wrapPair(name string, v scene.Version, suffix span, maxRows int) []spans {
+	return k.card.wrapWithSuffix(spans{k.pair(name, v)}, suffix, k.rowLimit(name, v, maxRows))
+}
+
+// rowLimit raises maxRows for a key that wraps, so that the last row, which is cut, has no part of it.
+func (k keyText) rowLimit(name string, v scene.Version, maxRows int) int {
 	c := k.card
-	if keyWidth := phrase.Width(name) + signWidth(v); keyWidth > c.textWidth {
-		// The last row, which is cut, must hold no part of the key.
-		keyRows := len(c.wrap(spans{{Text: name + "="}}, unlimited))
-		maxRows = max(maxRows, keyRows+1)
+	if phrase.Width(name)+signWidth(v) <= c.textWidth {
+		return maxRows
 	}
-	return c.wrapWithSuffix(spans{k.pair(name, v)}, suffix, maxRows)
+	keyRows := len(c.wrap(spans{{Text: name + "="}}, unlimited))
+	return max(maxRows, keyRows+1)
 }
 
 // newestWithCutKey formats the newest version on one row, for a key that the row above names:

@@ -327,7 +327,7 @@ func (k keyText) addFormsOfOneValue(e *entry, value scene.Version, suffix span) 
 	if hasWriteIntent(k.Key) && pair.width()+len(uncommitted.Text) == c.textWidth {
 		suffix = uncommitted
 	}
-	e.addForm(k.topic, k.wrapPair(k.label, value, suffix, maxWrappedRows)...)
+	e.addForm(k.topic, c.wrapWithSuffix(pair, suffix, k.rowLimit(k.label, value, maxWrappedRows))...)
 }
 
 // intentLines formats the uncommitted value, or returns nil if there is none.
