@@ -18,8 +18,12 @@ import (
 // Variable is the environment variable that turns the replacement on or off.
 const Variable = "CONCLAVE_ASCII"
 
-// Setting reports whether the environment asks for ASCII, and whether it says either.
+// Setting reports whether the environment asks for ASCII, and whether it says either. lookup may be nil,
+// as in the repl.Options of another program.
 func Setting(lookup func(string) (string, bool)) (isOn, isSet bool) {
+	if lookup == nil {
+		return false, false
+	}
 	value, _ := lookup(Variable)
 	value = strings.ToLower(strings.TrimSpace(value))
 	return !slices.Contains([]string{"", "0", "false", "no", "off"}, value), value != ""

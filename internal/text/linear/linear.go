@@ -18,8 +18,12 @@ import (
 const Variable = "CONCLAVE_ACCESSIBLE"
 
 // IsRequested reports whether the environment asks for linear text. As with GH_ACCESSIBLE_PROMPTER of the GitHub
-// CLI, every value does, except for the empty one and the usual ways to say no.
+// CLI, every value does, except for the empty one and the usual ways to say no. lookup may be nil, as in the
+// repl.Options of another program.
 func IsRequested(lookup func(string) (string, bool)) bool {
+	if lookup == nil {
+		return false
+	}
 	value, _ := lookup(Variable)
 	return !slices.Contains([]string{"", "0", "false", "no", "off"}, strings.ToLower(strings.TrimSpace(value)))
 }
