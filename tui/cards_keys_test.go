@@ -349,3 +349,11 @@ func TestCardInDoubtShowsItsIntentsAndLocks(t *testing.T) {
 		}
 	}
 }
+
+func TestWaitGraphTellsKeysOfTwoVariablePartsApart(t *testing.T) {
+	const first, second, third = "口座:渋谷支店:普通預金:1234567:残高", "口座:新宿支店:普通預金:1234567:残高", "口座:渋谷支店:普通預金:1234568:残高"
+	newHarness(t, "", 80, 24).withoutScenes().enter("SET mode pessimistic",
+		"a: BEGIN; PUT "+first+" 1", "b: BEGIN; PUT "+second+" 1", "c: BEGIN; PUT "+third+" 1",
+		"a: PUT "+second+" 2", "b: PUT "+third+" 2", "c: PUT "+first+" 2",
+	).shows("X(…渋谷支店…1234567…)")
+}

@@ -28,20 +28,23 @@ import (
 // graphFormat says how much room the parts of a wait-for graph take.
 type graphFormat struct {
 	nameWidth, keyWidth int
-	isBrief             bool // "✗" for "✗ victim", and "n2" for "at n2"
-	hasOnlyArcs         bool // arcs need less width than arrows, and more rows
+	// widestKey is the width that a key may take if keyWidth does not tell it from the others.
+	widestKey int
+
+	isBrief     bool // "✗" for "✗ victim", and "n2" for "at n2"
+	hasOnlyArcs bool // arcs need less width than arrows, and more rows
 
 	keys *keyfit.Set // of the whole scene
 }
 
 // graphFormats is in order of preference.
 var graphFormats = []graphFormat{
-	{nameWidth: 20, keyWidth: unlimited},
-	{nameWidth: 20, keyWidth: keyfit.MaxShort},
-	{nameWidth: 12, keyWidth: 12, isBrief: true},
-	{nameWidth: 12, keyWidth: 12, isBrief: true, hasOnlyArcs: true},
-	{nameWidth: 7, keyWidth: 6, isBrief: true},
-	{nameWidth: 7, keyWidth: 6, isBrief: true, hasOnlyArcs: true},
+	{nameWidth: 20, keyWidth: unlimited, widestKey: unlimited},
+	{nameWidth: 20, keyWidth: keyfit.MaxShort, widestKey: keyfit.Width},
+	{nameWidth: 12, keyWidth: 12, widestKey: keyfit.MaxShort, isBrief: true},
+	{nameWidth: 12, keyWidth: 12, widestKey: keyfit.MaxShort, isBrief: true, hasOnlyArcs: true},
+	{nameWidth: 7, keyWidth: 6, widestKey: briefKeyWidth, isBrief: true},
+	{nameWidth: 7, keyWidth: 6, widestKey: briefKeyWidth, isBrief: true, hasOnlyArcs: true},
 }
 
 // boxText returns the text in the box of a transaction, as in " alice retry ✗ wounded ".
@@ -60,7 +63,7 @@ func (f graphFormat) boxText(t *detail.WaitNode) spans {
 
 // request formats the mode and the key of a wait, as in "X(bob)".
 func (f graphFormat) request(w *detail.WaitEdge) string {
-	key := f.keys.FitBetween(w.Key, f.keyWidth, max(f.keyWidth, briefKeyWidth))
+	key := f.keys.FitBetween(w.Key, f.keyWidth, f.widestKey)
 	// An edge of a precedence graph has no mode, and the mode of a wait may be unknown.
 	if w.Mode == "" {
 		return key
