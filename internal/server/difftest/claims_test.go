@@ -132,6 +132,13 @@ var claims = []claim{
 		alice: COMMIT
 		alice: SHOW application_name => session
 		bob: SELECT current_setting('application_name') = 'session' => f`},
+	{"Only the postgres dialect reads past a ; to find the matching */", `
+		alice: SELECT 1 /* a /* b */ ; */ + 1 => 2`},
+	{"As in PostgreSQL, RENAME VALUE does not test a CHECK again, although one on mood::text can then fail", `
+		alice: CREATE TYPE mood AS ENUM ('sad'); CREATE TABLE t (m mood CHECK (m::text = 'sad'))
+		alice: INSERT INTO t VALUES ('sad')
+		alice: ALTER TYPE mood RENAME VALUE 'sad' TO 'blue'
+		alice: UPDATE t SET m = m => 23514`},
 	{"The syntax is PostgreSQL's. The types are", `
 		alice: CREATE TABLE t (a SMALLINT, b INT, c BIGINT, d SERIAL, e NUMERIC(5,2), f REAL, g DOUBLE PRECISION)
 		alice: CREATE TABLE u (a TEXT, b VARCHAR(3), c CHAR(3), d BOOL, e DATE, f TIME, g TIMESTAMP)
@@ -141,6 +148,7 @@ var claims = []claim{
 // notClaims are the sentences that name PostgreSQL and need no run of their own.
 var notClaims = []string{
 	"on PostgreSQL or etcd (--store)",
+	"on PostgreSQL and etcd, that value can repeat at once", // these are conclave's stores too
 	"SET dialect conclave | postgres",
 	"sets isolation and mode: conclave, postgres",
 	"PostgreSQL, MySQL and Redis syntax",

@@ -93,7 +93,11 @@ test("a lesson is completed with the mouse alone, on the dashboard and at the pr
 test("a lesson is completed by touch", async () => {
   const tab = await visit("", phone);
   await tab.page.getByRole("link", { name: "Begin the course" }).tap();
-  await completeLesson(tab, (target) => target.tap());
+  await completeLesson(tab, async (target) => {
+    // "Next lesson" takes the place of "Next". A quick second tap there is a double tap, which the page ignores.
+    if (await target.getAttribute("id") === "onward") await tab.page.locator("#title").tap();
+    await target.tap();
+  });
 });
 
 test("a click or a tap crashes a node and drops a message", async () => {
