@@ -36,9 +36,9 @@ too. Piped statements run in order, and stop at the first error.
 SQL, session prefixes, expectations, PREPARE, sagas, services, BACK, lessons
 and files are not available.
 The faults of serve --fault hit only SQL connections: here, use KILL or DROP.`,
-		Tail: `The password comes from the URL, PGPASSWORD or CONCLAVE_PASSWORD (for admin,
-CONCLAVE_ADMIN_PASSWORD), and is sent only by SCRAM. If the server has one, only
-the user admin may write or lock keys, unless the server has --allow-key-writes.
+		Tail: `The password comes from the URL, PGPASSWORD, ~/.pgpass or CONCLAVE_PASSWORD (for
+admin, CONCLAVE_ADMIN_PASSWORD), and is sent only by SCRAM. If the server has
+one, only admin may write or lock keys, unless it has --allow-key-writes.
 --as grants nothing: to be admin, run conclave connect admin@HOST:PORT. That
 user's KILL ann ends the terminal ann.
 Exit code: 0 ok, 1 failure or lost connection, 2 cannot connect, 130 Ctrl-C`,
