@@ -154,7 +154,9 @@ func (r *reloader) start() tea.Cmd {
 		m.notice = lang.Escape("not reloaded: " + err.Error())
 		return nil
 	}
-	old, oldVersion, previous := m.driver, r.shown, r.latest
+	old := m.driver
+	oldVersion := r.shown
+	previous := r.latest
 	offScriptAt := r.offScriptAt
 	r.offScriptAt = nil
 	outcome := &reload{script: edited.Script}

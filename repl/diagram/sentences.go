@@ -116,7 +116,8 @@ func (n *narrator) describe(item *Item) string {
 
 // describeMessage words a message with its sender, its receiver and its fate.
 func (n *narrator) describeMessage(item *Item) string {
-	from, to, label := n.Columns[item.From].Name, n.Columns[item.To].Name, item.Labels[0]
+	from, to := n.Columns[item.From].Name, n.Columns[item.To].Name
+	label := item.Labels[0]
 	if sequence.HasPath(item.Type) { // as in "PROBE T1 waits for T2"
 		label = linear.WaitChain(strings.Split(label, sequence.PathArrow))
 	}

@@ -443,7 +443,8 @@ func isNameRune(r rune, first bool) bool {
 		return unicode.IsLetter(r)
 	}
 	isPartOfLetter := r >= utf8.RuneSelf && unicode.In(r, unicode.Mark, unicode.Join_Control)
-	return unicode.IsLetter(r) || isPartOfLetter || unicode.IsDigit(r) || r == '_' || r == '-'
+	isSeparator := r == '_' || r == '-'
+	return unicode.IsLetter(r) || isPartOfLetter || unicode.IsDigit(r) || isSeparator
 }
 
 // ValidName reports whether s is a valid session name.
