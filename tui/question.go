@@ -127,6 +127,8 @@ func (s *questionState) score() (score quiz.Score) {
 // they are wrapped here.
 func (s *questionState) captionLines(screenWidth int) (lines []string) {
 	const indent = " "
+	// Several choices share a row only up to this width, which keeps the row as short as those of the caption.
+	const maxSharedWidth = 73
 	width := grid.CaptionWidth(max(screenWidth, layout.LeastWidth)) - len(indent)
 	q := s.current
 	if q.Question != "" {
@@ -135,7 +137,7 @@ func (s *questionState) captionLines(screenWidth int) (lines []string) {
 	// An item that is too long has rows of its own, with a hanging indent after its mark.
 	var items []string
 	endRow := func() {
-		for _, row := range phrase.Fill(items, "  ", width) {
+		for _, row := range phrase.Fill(items, "  ", min(width, maxSharedWidth)) {
 			lines = append(lines, indent+row)
 		}
 		items = nil
