@@ -63,7 +63,7 @@ type runner struct {
 	tty           *terminal.Terminal     // nil unless the run is interactive
 	screen        *output                // the terminal of tty; it is out unless that is redirected
 	lastLesson    string                 // see Screen.Lesson
-	progressLine  *progress.Line         // of the statement that is running, or nil
+	progressLine  *progress.Line         // nil unless a statement is showing its progress
 	openDashboard bool                   // a DASHBOARD statement has just run
 	inDashboard   atomic.Bool            // the dashboard owns the screen
 	restore       atomic.Pointer[func()] // restores the screen on a fatal signal

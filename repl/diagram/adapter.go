@@ -35,8 +35,9 @@ type itemFacts struct {
 	effect     sequence.Effect
 	isUnforced bool // it is a synced record for which nothing has waited
 	isRepeats  bool // it counts repeated messages
-	isMajority bool // it notes that a Raft entry is on a majority of the replicas
 	hasLongKey bool // some of its labels differ only in the width of their keys
+	// isMajority is true if the item notes that a Raft entry is on a majority of the replicas.
+	isMajority bool
 }
 
 // itemOf returns the item of an event, without its columns.

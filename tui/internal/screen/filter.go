@@ -45,7 +45,8 @@ func Matching(events []scene.Event, filter string) (matches []scene.Event) {
 // searchResult says what a filter has found.
 type searchResult struct {
 	filter string
-	noun   string // of an item
+	// noun names one searched item, as in "event".
+	noun string
 	listsearch.Count
 }
 

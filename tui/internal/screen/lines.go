@@ -16,10 +16,11 @@ import (
 // displayLine is a line of an overlay, of a list or of the results.
 type displayLine struct {
 	spans
-	mark      span     // replaces the change mark in an overlay, unless it is zero
-	entry     *entryID // what the line shows of a log, of the keys or of the events, or nil
-	isChanged bool     // it has the change mark in its margin
-	isPinned  bool     // a heading, which does not scroll
+	mark     span     // replaces the change mark in an overlay, unless it is zero
+	entry    *entryID // what the line shows of a log, of the keys or of the events, or nil
+	isPinned bool     // a heading, which does not scroll
+	// isChanged is true if the line has the change mark in its margin.
+	isChanged bool
 }
 
 func newLine(text ...span) displayLine { return displayLine{spans: text} }

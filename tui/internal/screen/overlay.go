@@ -34,7 +34,7 @@ type overlayBox struct {
 	frame    canvas.Rect
 	padding  int           // blank rows below the top border
 	headings []displayLine // drawn above the viewport
-	lines    []displayLine // in the viewport
+	lines    []displayLine // drawn in the viewport
 	search   string        // what the filter has found, or ""
 }
 

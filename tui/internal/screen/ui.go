@@ -58,7 +58,8 @@ type State struct {
 
 	// searchedEvents supplies the list of events while that is filtered, and is otherwise nil.
 	searchedEvents *Overlay
-	eventsPlace    place // to which the user has scrolled that list
+	// eventsPlace is the place to which the user has scrolled the list of events.
+	eventsPlace place
 
 	isCardSelected bool     // distinguishes a selection of the first card from the zero Focus
 	cards          cardView // the size and the scroll position of the selected card

@@ -29,7 +29,8 @@ type Version struct {
 	// Effect is the first statement that a reload must not run, or nil.
 	Effect *Effect
 
-	files map[string]file // by path
+	// files maps the path of each file of this version to its content, or to the error of reading it.
+	files map[string]file
 	// digests identifies the statements that each SOURCE or LESSON of the main file runs, by its canonical text.
 	digests map[string]digest
 }
