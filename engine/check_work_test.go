@@ -7,7 +7,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/enginetest"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/testutil/testsize"
 )
 
@@ -84,8 +83,8 @@ var checkedRounds = map[string]func(w *checkedWorkload, round int){
 // workOfChecks runs a workload, and counts the work of each way to check it.
 func workOfChecks(t *testing.T, round func(*checkedWorkload, int), numRounds int) map[string]int {
 	w := &checkedWorkload{t: t, cluster: enginetest.Cluster(t, engine.Options{History: true})}
-	enginehook.Engine.LimitHistoryBytes(w.cluster, 1<<30)
-	enginehook.Engine.HoldHistory(w.cluster)
+	w.cluster.Tooling().LimitHistoryBytes(1 << 30)
+	w.cluster.Tooling().HoldHistory()
 	for i := range numRounds {
 		round(w, i)
 	}
@@ -102,7 +101,7 @@ func workOfChecks(t *testing.T, round func(*checkedWorkload, int), numRounds int
 	for _, level := range []engine.Level{engine.CheckOwn, engine.CheckSerializable, engine.CheckStrictSerializable} {
 		count(level.String(), func() { w.cluster.Check(level) })
 	}
-	count("cut", func() { enginehook.Engine.CutHistory(w.cluster, engine.CheckSerializable) })
+	count("cut", func() { w.cluster.Tooling().CutHistory(engine.CheckSerializable) })
 	return work
 }
 

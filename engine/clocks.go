@@ -82,9 +82,9 @@ func (c *Cluster) Clocks() (TimestampSource, []ClockView) {
 }
 
 // MaxOffset returns the assumed bound on the difference of any two clocks.
-func (hooks) MaxOffset(c *Cluster) time.Duration {
-	defer lock(c).Unlock()
-	return time.Duration(stateOf(c).settings.MaxOffset)
+func (t Tooling) MaxOffset() time.Duration {
+	defer lock(t.cluster).Unlock()
+	return time.Duration(stateOf(t.cluster).settings.MaxOffset)
 }
 
 // PercolatorLocks returns the Percolator locks of the live nodes, by node and transaction.
@@ -95,9 +95,9 @@ func (c *Cluster) PercolatorLocks() []PercolatorLockView {
 
 // IsAbandoned reports whether a transaction can no longer commit, and is in doubt only because no
 // request has met its expired Percolator locks.
-func (hooks) IsAbandoned(c *Cluster, txn uint64) bool {
-	defer lock(c).Unlock()
-	return inspect.IsAbandoned(schedOf(c), base.TxnID(txn))
+func (t Tooling) IsAbandoned(txn uint64) bool {
+	defer lock(t.cluster).Unlock()
+	return inspect.IsAbandoned(schedOf(t.cluster), base.TxnID(txn))
 }
 
 // checkClocks validates the settings that concern clocks.

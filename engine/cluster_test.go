@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"conclave/engine/internal/base"
-	"conclave/engine/internal/node"
 	"conclave/internal/engineapi/crashpoint"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/protocol"
 )
 
@@ -54,7 +54,7 @@ func TestReductionsNeedAllTheirConditions(t *testing.T) {
 		if lacks != "readers" {
 			h.Explorer().TrackReadOnly()
 		}
-		hooks{}.Reduce(h.Explorer(), node.Reductions{On: true})
+		h.Explorer().Reduce(hooktype.Reductions{On: true})
 		if isOn := h.world.Reductions.On; isOn != (lacks == "") {
 			t.Errorf("without %q, the reductions are on: %t", lacks, isOn)
 		}

@@ -156,7 +156,8 @@ func (c *Cluster) backup(dir string, fs vfs.System) error {
 // Recreate closes c and returns a new cluster in the same data folder, or in memory if c has
 // none. o.Dir is ignored. It returns ErrUnsupported, and leaves c running, if that could discard
 // stored data.
-func (hooks) Recreate(c *Cluster, o Options) (*Cluster, error) {
+func (t Tooling) Recreate(o Options) (*Cluster, error) {
+	c := t.cluster
 	o.Dir = ""
 	if !supportsFolders || stateOf(c).dir == nil {
 		return New(o)
@@ -201,9 +202,9 @@ func (c *Cluster) mayHoldData() bool {
 //
 // Advance by at most 100ms does not block either, and stops early rather than let a
 // slow sync cause a timeout. The other methods that run events wait for their syncs.
-func (hooks) SyncInBackground(c *Cluster) <-chan struct{} {
-	defer lock(c).Unlock()
-	return stateOf(c).mu.SyncInBackground()
+func (t Tooling) SyncInBackground() <-chan struct{} {
+	defer lock(t.cluster).Unlock()
+	return stateOf(t.cluster).mu.SyncInBackground()
 }
 
 // DirView describes a data folder.

@@ -496,7 +496,7 @@ func writeBasicSample(t *testing.T, to string) {
 	c := openIn(t, vfs.OS, Options{Dir: dir})
 	noError(t, c.SetSettings(Settings{Protocol: BasicTwoPhase}), c.Kill("n3"))
 	wantError(t, commitPairs(t, c, "kim", "1", "zoe", "1"), ErrUnavailable, "")
-	noError(t, c.Checkpoint("n1"), hooks{}.SetNoVote(c, "n2", true))
+	noError(t, c.Checkpoint("n1"), c.Tooling().SetNoVote("n2", true))
 	wantError(t, commitPairs(t, c, "ann", "2", "max", "2", "tom", "2"), ErrUnavailable, "")
 	noError(t, c.KillAt("n1", "votes.in", 1))
 	wantError(t, commitPairs(t, c, "bob", "3", "joe", "3"), ErrOutcomeUnknown, "")

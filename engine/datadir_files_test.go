@@ -65,10 +65,10 @@ func TestDirRefusesFilesThatDoNotBelongTogether(t *testing.T) {
 	late := copyOf(t, live)
 
 	provisional := t.TempDir()
-	c, err := hooks{}.NewProvisional(Options{Dir: provisional})
+	c, err := NewProvisional(Options{Dir: provisional})
 	noError(t, err)
 	unfinished := copyOf(t, provisional)
-	noError(t, hooks{}.Establish(c), commitPairs(t, c, "ann", "1"), c.Close())
+	noError(t, c.Tooling().Establish(), commitPairs(t, c, "ann", "1"), c.Close())
 
 	upgraded := runIn(t, copyOf(t, samplePath(1, 1)), "new", "1")
 	for _, tc := range []struct{ into, from, name, want string }{

@@ -349,7 +349,7 @@ func TestCloseIsNotReportedAsACrash(t *testing.T) {
 func TestDirClosesItsFiles(t *testing.T) {
 	counts := &openFiles{t: t, count: map[string]int{}}
 	files := countedSystem{memfs.New(), counts}
-	c, err := openIn(t, files, Options{}).Recreate(Options{Nodes: 4})
+	c, err := openIn(t, files, Options{}).Tooling().Recreate(Options{Nodes: 4})
 	noError(t, err)
 	for range 2 {
 		noError(t, commitPairs(t, c, "ann", "1", "zoe", "1"), c.Checkpoint(""), c.Checkpoint(""))
@@ -412,12 +412,12 @@ func TestDirStopsWhenManifestIsReplaced(t *testing.T) {
 // A folder counts as empty until its initialization has ended.
 func TestDirIsProvisionalUntilEstablished(t *testing.T) {
 	dir := t.TempDir()
-	c, err := hooks{}.NewProvisional(Options{Dir: dir, Nodes: 1})
+	c, err := NewProvisional(Options{Dir: dir, Nodes: 1})
 	noError(t, err)
 	defer c.Close()
 	noError(t, commitPairs(t, c, "a", "1"))
 	wantPairs(t, openIn(t, vfs.OS, Options{Dir: copyOf(t, dir)}), "")
-	noError(t, hooks{}.Establish(c))
+	noError(t, c.Tooling().Establish())
 	wantPairs(t, openIn(t, vfs.OS, Options{Dir: copyOf(t, dir)}), "a=1")
 }
 

@@ -12,14 +12,15 @@ import (
 
 // NewProvisional is like New, but a cluster that it creates in o.Dir counts as absent until
 // Establish. If the program ends before it has stored its initial data, the next start begins anew.
-func (hooks) NewProvisional(o Options) (*Cluster, error) {
+func NewProvisional(o Options) (*Cluster, error) {
 	o.Provisional = true
 	return New(o)
 }
 
 // Establish ends the effect of NewProvisional: from now on New recovers this cluster. It does
 // nothing for any other cluster.
-func (hooks) Establish(c *Cluster) error {
+func (t Tooling) Establish() error {
+	c := t.cluster
 	defer lock(c).Unlock()
 	if stateOf(c).dir == nil {
 		return nil
@@ -28,7 +29,7 @@ func (hooks) Establish(c *Cluster) error {
 }
 
 // InitialNodes returns the number of nodes with which the cluster was created.
-func (hooks) InitialNodes(c *Cluster) int { return stateOf(c).shape.Nodes }
+func (t Tooling) InitialNodes() int { return stateOf(t.cluster).shape.Nodes }
 
 // InitialSplits returns the split keys with which the cluster in a data folder was created. It
 // returns none if that had one range, or is in memory.
@@ -56,10 +57,10 @@ func (c *Cluster) EachPreparedWrite(fn func(txn uint64, key, value string)) {
 }
 
 // PreparedDeletions returns the keys that each undecided transaction deletes, in key order.
-func (hooks) PreparedDeletions(c *Cluster) map[uint64][]string {
-	defer lock(c).Unlock()
+func (t Tooling) PreparedDeletions() map[uint64][]string {
+	defer lock(t.cluster).Unlock()
 	keys := map[uint64][]string{}
-	inspect.EachPreparedWrite(schedOf(c), func(id base.TxnID, w base.Write) {
+	inspect.EachPreparedWrite(schedOf(t.cluster), func(id base.TxnID, w base.Write) {
 		if w.Value.Tombstone {
 			keys[uint64(id)] = append(keys[uint64(id)], w.Key)
 		}

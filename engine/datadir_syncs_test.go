@@ -51,7 +51,7 @@ func TestDirSharesTheSyncOfALocalVote(t *testing.T) {
 		beginWriting(t, c) // an open transaction makes the other syncs wait
 		tx, err := c.Begin(TxnOptions{Node: tc.coordinator})
 		noError(t, err, tx.Put("ann", "1"), tx.Put("zoe", "2"))
-		commitInBackground(t, c, c.SyncInBackground(), tx)
+		commitInBackground(t, c, c.Tooling().SyncInBackground(), tx)
 		wantPairs(t, openIn(t, fs.AfterPowerFailure(nil), Options{}), "ann=1 zoe=2")
 		if n := syncs.Load(); n < tc.syncs {
 			t.Errorf("with coordinator %s, the commit took only %d syncs", tc.coordinator, n)
@@ -64,7 +64,7 @@ func TestDirSharesTheSyncOfALocalVote(t *testing.T) {
 func TestDirEndsDelayedSyncs(t *testing.T) {
 	c := openIn(t, memfs.New(), Options{})
 	beginWriting(t, c)
-	synced := c.SyncInBackground()
+	synced := c.Tooling().SyncInBackground()
 	commitInBackground(t, c, synced, beginWriting(t, c, "max", "1", "zoe", "2"))
 	for c.Settle(nil); len(c.TxnViews()) > 1; c.Settle(nil) {
 		<-synced
@@ -84,10 +84,10 @@ func TestDirSlowSyncHoldsBackTime(t *testing.T) {
 		}
 		return nil
 	}
-	c.SyncInBackground()
+	c.Tooling().SyncInBackground()
 	c.Settle(tx.Submit(Op{Kind: OpCommit}))
 	const tenthOfInquiry = 10 * time.Millisecond
-	if (hooks{}).AdvanceIfIdle(c, tenthOfInquiry+1) || !(hooks{}).AdvanceIfIdle(c, tenthOfInquiry) {
+	if c.Tooling().AdvanceIfIdle(tenthOfInquiry+1) || !c.Tooling().AdvanceIfIdle(tenthOfInquiry) {
 		t.Errorf("time does not advance by exactly %v during a sync", tenthOfInquiry)
 	}
 }
@@ -123,7 +123,7 @@ func TestDirOperationsOfEachStep(t *testing.T) {
 		want string
 	}{
 		{func() error { return commitPairs(t, c, "a", "1") }, commit},
-		{func() error { return hooks{}.Establish(c) }, ""},
+		{func() error { return c.Tooling().Establish() }, ""},
 		{func() error { return c.Checkpoint("") }, "ReadFile manifest, Create n1/checkpoint.tmp, " +
 			"WriteAt n1/checkpoint.tmp, Sync n1/checkpoint.tmp, SyncDir n1, " +
 			strings.ReplaceAll(commit, "log", "checkpoint.tmp") +
@@ -190,7 +190,7 @@ func TestDirRecreateReportsErrors(t *testing.T) {
 		files := memfs.New()
 		c := openIn(t, files, Options{})
 		operationsOf(files, map[string]error{failing: syscall.EIO}, func() {
-			_, err := c.Recreate(Options{Nodes: 1})
+			_, err := c.Tooling().Recreate(Options{Nodes: 1})
 			wantError(t, err, ErrUnavailable, syscall.EIO.Error())
 		})
 	}
@@ -283,7 +283,7 @@ func TestJournalCommitsOverThreeNodesWithOneSync(t *testing.T) {
 		}
 		return nil
 	}
-	commitInBackground(t, c, c.SyncInBackground(), tx)
+	commitInBackground(t, c, c.Tooling().SyncInBackground(), tx)
 	wantPairs(t, openIn(t, fs.AfterPowerFailure(nil), Options{}), "ann=1 max=1 zoe=1")
 }
 
@@ -491,7 +491,7 @@ func TestJournalIsSyncedBeforeALog(t *testing.T) {
 	beginWriting(t, c) // an open transaction delays the sync of n3
 	tx, err := c.Begin(TxnOptions{Node: "n1"})
 	noError(t, err, tx.Put("ann", large), tx.Put("zoe", "1"))
-	commitInBackground(t, c, c.SyncInBackground(), tx)
+	commitInBackground(t, c, c.Tooling().SyncInBackground(), tx)
 	wantPairs(t, openIn(t, fs.AfterPowerFailure(nil), Options{}), "ann="+large+" zoe=1")
 }
 
@@ -507,7 +507,7 @@ func TestDirLimitsTheDelayOfASync(t *testing.T) {
 		}
 		return nil
 	}
-	synced := c.SyncInBackground()
+	synced := c.Tooling().SyncInBackground()
 	c.Settle(c.SubmitAuto(TxnOptions{}, Op{Kind: OpPut, Key: "ann"})) // its sync stays in flight
 	commitOnN2 := func(keys ...string) {
 		tx, err := c.Begin(TxnOptions{Node: "n2"})

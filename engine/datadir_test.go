@@ -361,9 +361,9 @@ func TestDirStaysSmall(t *testing.T) {
 
 func TestDirRecreate(t *testing.T) {
 	fs := memfs.New()
-	c, err := openIn(t, fs, Options{Nodes: 5}).Recreate(Options{Nodes: 2})
+	c, err := openIn(t, fs, Options{Nodes: 5}).Tooling().Recreate(Options{Nodes: 2})
 	noError(t, err, commitPairs(t, c, "a", "1"))
-	_, err = c.Recreate(Options{})
+	_, err = c.Tooling().Recreate(Options{})
 	wantError(t, err, ErrUnsupported, "discard")
 	noError(t, c.Close())
 	wantPairs(t, openIn(t, fs, Options{Nodes: 2}), "a=1")
@@ -456,7 +456,7 @@ func TestDirReadsWaitOnlyForWhatTheySee(t *testing.T) {
 		c := openIn(t, fs, Options{})
 		noError(t, commitPairs(t, c, "a", "1", "b", "1"))
 		_, release := holdSyncs(t, fs)
-		c.SyncInBackground()
+		c.Tooling().SyncInBackground()
 		c.Settle(c.SubmitAuto(TxnOptions{}, tc.write))
 		read := beginWriting(t, c).Submit(tc.read)
 		if c.Settle(read); read.Done() == tc.waits {
@@ -480,7 +480,7 @@ func TestDirReadsTwoPhaseCommitBeforeItsLastSyncs(t *testing.T) {
 		}
 		return nil
 	}
-	synced := c.SyncInBackground()
+	synced := c.Tooling().SyncInBackground()
 	commit := beginWriting(t, c, "max", "1", "zoe", "2").Submit(Op{Kind: OpCommit})
 	for c.Settle(commit); !commit.Done(); c.Settle(commit) {
 		<-synced
@@ -506,7 +506,7 @@ func TestDirDelaysSyncsOfSecondPhase(t *testing.T) {
 		}
 		return nil
 	}
-	synced := c.SyncInBackground()
+	synced := c.Tooling().SyncInBackground()
 	c.Settle(c.SubmitAuto(TxnOptions{}, Op{Kind: OpPut, Key: "ann"}))
 	for range 2 {
 		tx, err := c.Begin(TxnOptions{Node: "n2"})
@@ -530,7 +530,7 @@ func TestDirSyncInBackground(t *testing.T) {
 		fs := memfs.New()
 		c := openIn(t, fs, Options{Replicas: replicas})
 		started, release := holdSyncs(t, fs)
-		woken := c.SyncInBackground()
+		woken := c.Tooling().SyncInBackground()
 		const clients = 50
 		for i := range clients {
 			ticket := c.SubmitAuto(TxnOptions{}, Op{Kind: OpPut, Key: fmt.Sprint("a", i)})

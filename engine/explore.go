@@ -3,9 +3,9 @@ package engine
 import (
 	"slices"
 
-	"conclave/engine/internal/node"
 	"conclave/engine/internal/transition"
 	"conclave/engine/view"
+	"conclave/internal/engineapi/hooktype"
 )
 
 // This file is the interface for the model checker (package repl/explore), which runs a script in
@@ -174,7 +174,7 @@ func (e *Explorer) TrackReadOnly() {
 // can offer fewer transitions and give more states the same fingerprint. It does nothing if ranges
 // are replicated, if garbage collection is on, or unless the history is recorded and TrackReadOnly
 // has been called.
-func (hooks) Reduce(e *Explorer, r node.Reductions) {
+func (e *Explorer) Reduce(r hooktype.Reductions) {
 	defer lock(e.cluster()).Unlock()
 	settings := worldOf(e.cluster()).Shared.Settings
 	clients := clientsOf(e.cluster())
@@ -186,14 +186,14 @@ func (hooks) Reduce(e *Explorer, r node.Reductions) {
 
 // NeedsProbes reports whether deadlock probes are being skipped although one might find a cycle.
 // The search must then start again without Reductions.SkipProbes.
-func (hooks) NeedsProbes(e *Explorer) bool {
+func (e *Explorer) NeedsProbes() bool {
 	defer lock(e.cluster()).Unlock()
 	return worldOf(e.cluster()).Reductions.SkipProbes && worldOf(e.cluster()).NeedsProbes()
 }
 
 // HasFailed reports whether the open transaction id has been aborted or has lost its coordinator,
 // so that its remaining operations fail without reaching any node.
-func (hooks) HasFailed(e *Explorer, id uint64) bool {
+func (e *Explorer) HasFailed(id uint64) bool {
 	defer lock(e.cluster()).Unlock()
 	return clientsOf(e.cluster()).HasFailed(id)
 }
@@ -215,7 +215,7 @@ func fingerprinterOf(f *Fingerprinter) *transition.Fingerprinter {
 }
 
 // SetExact sets whether fingerprints keep the order among read-only transactions.
-func (hooks) SetExact(f *Fingerprinter, exact bool) { f.Exact = exact }
+func (f *Fingerprinter) SetExact(exact bool) { f.Exact = exact }
 
 // Of returns the fingerprint of a cluster and its clients. It is valid only with SetAuto(false).
 // States that will behave alike should get the same fingerprint, so Of leaves out:
@@ -242,4 +242,4 @@ func (f *Fingerprinter) Of(
 // Omitted counts the parts of the history that the last fingerprint left out, because their checks
 // are final (see Reduce). If a transition increases the count, the model checker must
 // check the new state even if its fingerprint is known.
-func (hooks) Omitted(f *Fingerprinter) int { return fingerprinterOf(f).Omitted }
+func (f *Fingerprinter) Omitted() int { return fingerprinterOf(f).Omitted }

@@ -107,12 +107,12 @@ func (c *Cluster) Split(key, to string) error {
 }
 
 // SubmitSplit is Split with a ticket, which is done when the right half is in its place.
-func (hooks) SubmitSplit(c *Cluster, key, to string) *Ticket {
-	return submitAdmin(c, func(tk *client.Ticket) error {
+func (t Tooling) SubmitSplit(key, to string) *Ticket {
+	return submitAdmin(t.cluster, func(tk *client.Ticket) error {
 		if err := clienterr.CheckKey(key); err != nil {
 			return err
 		}
-		fault.SubmitSplit(schedOf(c), key, to, tk.End)
+		fault.SubmitSplit(schedOf(t.cluster), key, to, tk.End)
 		return nil
 	})
 }

@@ -9,7 +9,6 @@ import (
 	"conclave/engine/internal/check"
 	"conclave/engine/internal/clienterr"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/hooktype"
 )
 
 // History is a run as its clients saw it, with the order in which each node installed (durably
@@ -131,7 +130,7 @@ func CheckHistory(h *History, level Level) []Anomaly { return check.Anomalies(h,
 
 // UsedReads returns h without the keys that SQL statements have read but not used, because a LIMIT
 // ended them. Those keys are in no dependency. h is not modified.
-func (hooks) UsedReads(h *History) *History { return check.UsedReads(h) }
+func UsedReads(h *History) *History { return check.UsedReads(h) }
 
 // SetHistory turns the recording of the history on or off (SET history). Turning it off discards
 // the history and the invariants, which depend on it. Turning it on again starts a partial history.
@@ -157,16 +156,16 @@ func (c *Cluster) LimitHistory(txns int) {
 // LimitHistoryBytes bounds the history to about n bytes as well, by dropping its oldest
 // transactions. The operations of a transaction that alone needs a sixteenth of n are not kept, so
 // Check sees only the versions that it installed. n must be positive, and at most 1 GiB.
-func (hooks) LimitHistoryBytes(c *Cluster, n int) {
-	defer lock(c).Unlock()
-	clientsOf(c).History.SetMaxBytes(n)
+func (t Tooling) LimitHistoryBytes(n int) {
+	defer lock(t.cluster).Unlock()
+	clientsOf(t.cluster).History.SetMaxBytes(n)
 }
 
 // OversizeTxns returns the number of transactions in the history whose operations were not kept
 // because of LimitHistoryBytes.
-func (hooks) OversizeTxns(c *Cluster) int {
-	defer lock(c).Unlock()
-	return clientsOf(c).History.OversizeTxns()
+func (t Tooling) OversizeTxns() int {
+	defer lock(t.cluster).Unlock()
+	return clientsOf(t.cluster).History.OversizeTxns()
 }
 
 // HasHistory reports whether the history is being recorded.
@@ -208,19 +207,30 @@ func (c *Cluster) Verify(level Level) error {
 // Check returns the anomalies of the history so far, at most one of each name. It also returns nil
 // if no history is recorded, and ignores invariants, so a test should call [Cluster.Verify].
 func (c *Cluster) Check(level Level) []Anomaly {
-	return hooks{}.Search(c, level).Anomalies
+	return c.Tooling().Search(level).Anomalies
+}
+
+// AnomalySearch is the result of a check of a history, for [Tooling].
+type AnomalySearch struct {
+	Anomalies []Anomaly
+	// HasUntestedVersions means that the check has spent its budget for testing the filters of
+	// reads, and so may have missed a dependency.
+	HasUntestedVersions bool
+	// UnevaluatedStatements has the SQL statements that would be in a further anomaly, if they had
+	// a dependency that their Evaluator could not decide.
+	UnevaluatedStatements []string
 }
 
 // Search is Cluster.Check, and also returns the limits of its search.
-func (hooks) Search(c *Cluster, level Level) (search hooktype.Search[Anomaly]) {
-	if checker := newChecker(c); checker != nil {
+func (t Tooling) Search(level Level) (search AnomalySearch) {
+	if checker := newChecker(t.cluster); checker != nil {
 		return searchOf(checker, checker.Anomalies(level))
 	}
 	return search
 }
 
-func searchOf(checker *check.Checker, found []Anomaly) hooktype.Search[Anomaly] {
-	return hooktype.Search[Anomaly]{
+func searchOf(checker *check.Checker, found []Anomaly) AnomalySearch {
+	return AnomalySearch{
 		Anomalies: found, HasUntestedVersions: checker.HasUntestedVersions(),
 		UnevaluatedStatements: checker.UnevaluatedStatements(),
 	}
@@ -228,18 +238,18 @@ func searchOf(checker *check.Checker, found []Anomaly) hooktype.Search[Anomaly] 
 
 // ReadKey returns the key that the reader of an edge has read or scanned. That is e.Key, or an
 // index entry that points to it.
-func (hooks) ReadKey(e check.Edge) string { return check.ReadKey(e) }
+func ReadKey(e check.Edge) string { return check.ReadKey(e) }
 
 // PrepareCheck divides Check in two. It copies the history, which is quick, and returns a function
 // that checks the copy. That may be called once, from any goroutine, while the cluster runs on. It
 // holds filterLock whenever it uses a RowFilter. It polls cancelled, unless that is nil, and
 // finds nothing once it is true.
-func (hooks) PrepareCheck(
-	c *Cluster, level Level, filterLock sync.Locker, cancelled func() bool,
-) func() hooktype.Search[Anomaly] {
-	defer lock(c).Unlock()
-	snapshot := clientsOf(c).History.Snapshot()
-	return func() (search hooktype.Search[Anomaly]) {
+func (t Tooling) PrepareCheck(
+	level Level, filterLock sync.Locker, cancelled func() bool,
+) func() AnomalySearch {
+	defer lock(t.cluster).Unlock()
+	snapshot := clientsOf(t.cluster).History.Snapshot()
+	return func() (search AnomalySearch) {
 		if snapshot == nil {
 			return search
 		}
@@ -250,25 +260,25 @@ func (hooks) PrepareCheck(
 
 // HoldHistory makes the history exceed its limits until CutHistory is called, so that no
 // transaction is dropped unchecked. It needs LimitHistoryBytes, and the history must stay on.
-func (hooks) HoldHistory(c *Cluster) {
-	defer lock(c).Unlock()
-	clientsOf(c).History.Hold()
+func (t Tooling) HoldHistory() {
+	defer lock(t.cluster).Unlock()
+	clientsOf(t.cluster).History.Hold()
 }
 
 // HistoryGrowth returns how much a held history has grown since the latest cut, in percent of its
 // limit in transactions or in bytes, whichever is larger.
-func (hooks) HistoryGrowth(c *Cluster) (percent int64) {
-	defer lock(c).Unlock()
-	return clientsOf(c).History.Growth()
+func (t Tooling) HistoryGrowth() (percent int64) {
+	defer lock(t.cluster).Unlock()
+	return clientsOf(t.cluster).History.Growth()
 }
 
 // CutHistory checks a held history, and drops the transactions that exceed its limits. spanning has
 // the IDs of the unfinished transactions that could still close a cycle through a dropped one.
-func (hooks) CutHistory(
-	c *Cluster, level Level,
-) (search hooktype.Search[Anomaly], spanning []uint64) {
-	mu := lock(c)
-	checker, firstKept := clientsOf(c).History.Cut()
+func (t Tooling) CutHistory(
+	level Level,
+) (search AnomalySearch, spanning []uint64) {
+	mu := lock(t.cluster)
+	checker, firstKept := clientsOf(t.cluster).History.Cut()
 	mu.Unlock()
 	found, spanning := checker.AnomaliesAtCut(level, firstKept)
 	return searchOf(checker, found), spanning
@@ -276,15 +286,15 @@ func (hooks) CutHistory(
 
 // MayHaveOtherAnomalies reports whether the check that returned the anomalies has stopped at its
 // budget for the dependencies of scans.
-func (hooks) MayHaveOtherAnomalies(anomalies []Anomaly) bool {
+func MayHaveOtherAnomalies(anomalies []Anomaly) bool {
 	return check.MayHaveOthers(anomalies)
 }
 
 // CancelHistoryWhen makes Check and History poll cancelled, and return nil once that is true. The
 // caller must then not take nil for the absence of anomalies. A nil function ends the polling.
-func (hooks) CancelHistoryWhen(c *Cluster, cancelled func() bool) {
-	defer lock(c).Unlock()
-	clientsOf(c).History.Cancelled = cancelled
+func (t Tooling) CancelHistoryWhen(cancelled func() bool) {
+	defer lock(t.cluster).Unlock()
+	clientsOf(t.cluster).History.Cancelled = cancelled
 }
 
 func newChecker(c *Cluster) *check.Checker {

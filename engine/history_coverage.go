@@ -6,16 +6,16 @@ import (
 )
 
 // Coverage returns what Cluster.Check cannot see.
-func (hooks) Coverage(c *Cluster) hooktype.Coverage {
-	defer lock(c).Unlock()
-	return clientsOf(c).History.Coverage()
+func (t Tooling) Coverage() hooktype.Coverage {
+	defer lock(t.cluster).Unlock()
+	return clientsOf(t.cluster).History.Coverage()
 }
 
 // CoverageOf returns what CheckHistory cannot see.
-func (hooks) CoverageOf(h *History) hooktype.Coverage { return check.CoverageOf(h) }
+func CoverageOf(h *History) hooktype.Coverage { return check.CoverageOf(h) }
 
 // Invariants returns the present state of each invariant. It begins no transaction.
-func (hooks) Invariants(c *Cluster) []hooktype.InvariantState {
-	defer lock(c).Unlock()
-	return clientsOf(c).History.Invariants()
+func (t Tooling) Invariants() []hooktype.InvariantState {
+	defer lock(t.cluster).Unlock()
+	return clientsOf(t.cluster).History.Invariants()
 }

@@ -205,7 +205,7 @@ func newBudgetCluster(t *testing.T, replicas, bytes int) *Cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.LimitHistoryBytes(bytes)
+	c.Tooling().LimitHistoryBytes(bytes)
 	return c
 }
 
@@ -235,9 +235,9 @@ func TestHistoryBudget(t *testing.T) {
 			_, _, partial := c.HistorySpan()
 			size := clientsOf(c).History.Sizes(clientsOf(c).LastTxnID()).HistoryBytes
 			if found := c.Check(CheckOwn); found != nil || partial != wantPartial || size > budget ||
-				c.OversizeTxns() != wantOversize {
+				c.Tooling().OversizeTxns() != wantOversize {
 				t.Fatalf("%d replicas, %s: anomalies %v, partial %v, %d bytes, %d oversize",
-					replicas, when, found, partial, size, c.OversizeTxns())
+					replicas, when, found, partial, size, c.Tooling().OversizeTxns())
 			}
 		}
 		overwriteAll(t, c, 1)
@@ -258,9 +258,9 @@ func TestHistoryBudget(t *testing.T) {
 // PrepareCheck finds what Check found when it was called, whatever the cluster does afterwards.
 func TestPrepareCheckUsesACopy(t *testing.T) {
 	c := randomWorkload(t, 400, 200)
-	want, run := c.Check(CheckSerializable), c.PrepareCheck(CheckSerializable, new(sync.Mutex))
+	want, run := c.Check(CheckSerializable), c.Tooling().PrepareCheck(CheckSerializable, new(sync.Mutex), nil)
 	runRandomTxns(t, c, 800)
-	if got := run(); len(want) == 0 || !reflect.DeepEqual(got, want) {
+	if got := run().Anomalies; len(want) == 0 || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

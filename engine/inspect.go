@@ -88,45 +88,45 @@ func (c *Cluster) TraceOf(txn uint64) []TraceView {
 
 // TraceSinceBegin is TraceOf without the work that preceded the transaction. Unlike an earlier
 // fault, that work is not drawn, and decoding it would take most of a frame's time.
-func (hooks) TraceSinceBegin(c *Cluster, txn uint64) []TraceView {
-	defer lock(c).Unlock()
-	return inspect.TraceOf(schedOf(c), txn, true)
+func (t Tooling) TraceSinceBegin(txn uint64) []TraceView {
+	defer lock(t.cluster).Unlock()
+	return inspect.TraceOf(schedOf(t.cluster), txn, true)
 }
 
 // TxnEvents returns the trace events of one transaction, and the other events that may have caused
 // them.
-func (hooks) TxnEvents(c *Cluster, txn uint64) []TraceView {
-	defer lock(c).Unlock()
-	return inspect.TxnEvents(schedOf(c), txn)
+func (t Tooling) TxnEvents(txn uint64) []TraceView {
+	defer lock(t.cluster).Unlock()
+	return inspect.TxnEvents(schedOf(t.cluster), txn)
 }
 
 // TraceOfKinds returns the latest events of the kinds in two lists. It stops once it has n of the
 // kinds in counted, unless n is 0. isWhole reports whether the trace still has every event.
-func (hooks) TraceOfKinds(
-	c *Cluster, n int, counted, others []TraceKind,
+func (t Tooling) TraceOfKinds(
+	n int, counted, others []TraceKind,
 ) (events []TraceView, isWhole bool) {
-	defer lock(c).Unlock()
-	return inspect.TraceOfKinds(schedOf(c), n, counted, others)
+	defer lock(t.cluster).Unlock()
+	return inspect.TraceOfKinds(schedOf(t.cluster), n, counted, others)
 }
 
 // FindClientEvent calls matches for the clients' statements and their replies among the last n
 // trace events, newest first, and returns the first match, or nil. matches must not use the
 // cluster, or keep its argument.
-func (hooks) FindClientEvent(c *Cluster, n int, matches func(*TraceView) bool) *TraceView {
-	defer lock(c).Unlock()
-	return inspect.FindClientEvent(schedOf(c), n, matches)
+func (t Tooling) FindClientEvent(n int, matches func(*TraceView) bool) *TraceView {
+	defer lock(t.cluster).Unlock()
+	return inspect.FindClientEvent(schedOf(t.cluster), n, matches)
 }
 
 // IsUnlocked reports whether the range of key is available, and has no lock or intent on key.
-func (hooks) IsUnlocked(c *Cluster, key string) bool {
-	defer lock(c).Unlock()
-	return inspect.IsUnlocked(schedOf(c), key)
+func (t Tooling) IsUnlocked(key string) bool {
+	defer lock(t.cluster).Unlock()
+	return inspect.IsUnlocked(schedOf(t.cluster), key)
 }
 
 // NextVersion returns the oldest version in the span [from, to) that is newer than a timestamp.
-func (hooks) NextVersion(c *Cluster, from, to string, after uint64) (VersionView, bool) {
-	defer lock(c).Unlock()
-	return inspect.NextVersion(schedOf(c), from, to, after)
+func (t Tooling) NextVersion(from, to string, after uint64) (VersionView, bool) {
+	defer lock(t.cluster).Unlock()
+	return inspect.NextVersion(schedOf(t.cluster), from, to, after)
 }
 
 // IsCheckpointing reports whether a node is writing a checkpoint, or will start one when the step
@@ -150,9 +150,9 @@ func (c *Cluster) LiveNodes() []string {
 
 // UnavailableNodes returns the nodes that are down or recovering, in order. It allocates nothing if
 // all nodes are up.
-func (hooks) UnavailableNodes(c *Cluster) (names []string) {
-	defer lock(c).Unlock()
-	for _, n := range worldOf(c).Members() {
+func (t Tooling) UnavailableNodes() (names []string) {
+	defer lock(t.cluster).Unlock()
+	for _, n := range worldOf(t.cluster).Members() {
 		if scheduler.IsDown(n) {
 			names = append(names, n.ID.String())
 		}
@@ -174,36 +174,36 @@ func (c *Cluster) NodeSummary(name string, limits SummaryLimits) (NodeSummary, e
 
 // ReplicaSummary is like NodeSummary, but also has the keys of the node's followers, and the last
 // LSN that a checkpoint has dropped from its log.
-func (hooks) ReplicaSummary(c *Cluster, node string, l SummaryLimits) (NodeSummary, uint64) {
-	defer lock(c).Unlock()
-	return inspect.ReplicaSummary(schedOf(c), node, l)
+func (t Tooling) ReplicaSummary(node string, l SummaryLimits) (NodeSummary, uint64) {
+	defer lock(t.cluster).Unlock()
+	return inspect.ReplicaSummary(schedOf(t.cluster), node, l)
 }
 
 // KeyNames returns the keys of all of a node's replicas, in order.
-func (hooks) KeyNames(c *Cluster, node string) []string {
-	defer lock(c).Unlock()
-	return inspect.KeyNames(schedOf(c), node)
+func (t Tooling) KeyNames(node string) []string {
+	defer lock(t.cluster).Unlock()
+	return inspect.KeyNames(schedOf(t.cluster), node)
 }
 
 // KeysByName returns some keys of a node with all their versions, and the locks on those keys.
-func (hooks) KeysByName(c *Cluster, node string, names []string) ([]KeyView, []LockView) {
-	defer lock(c).Unlock()
-	return inspect.KeysByName(schedOf(c), node, names)
+func (t Tooling) KeysByName(node string, names []string) ([]KeyView, []LockView) {
+	defer lock(t.cluster).Unlock()
+	return inspect.KeysByName(schedOf(t.cluster), node, names)
 }
 
 // LongWriteSets returns, by LSN, all writes of each record whose payload lists only some. It reads
 // a node's log from firstLSN on.
-func (hooks) LongWriteSets(
-	c *Cluster, node string, firstLSN uint64,
+func (t Tooling) LongWriteSets(
+	node string, firstLSN uint64,
 ) map[uint64]view.List[view.Write] {
-	defer lock(c).Unlock()
-	return inspect.LongWriteSets(schedOf(c), node, firstLSN)
+	defer lock(t.cluster).Unlock()
+	return inspect.LongWriteSets(schedOf(t.cluster), node, firstLSN)
 }
 
 // Progress returns the state of a transaction on each live node.
-func (hooks) Progress(c *Cluster, txn uint64) hooktype.ProgressByNode {
-	defer lock(c).Unlock()
-	return inspect.Progress(schedOf(c), txn)
+func (t Tooling) Progress(txn uint64) hooktype.ProgressByNode {
+	defer lock(t.cluster).Unlock()
+	return inspect.Progress(schedOf(t.cluster), txn)
 }
 
 // Waits returns all requests that are queued at a key, by node and transaction.
@@ -276,13 +276,13 @@ func (c *Cluster) Network() (groups [][]string, links []LinkView) {
 
 // PauseTrace drops the trace and stops recording it, or resumes that. The cluster must not be
 // paused at a breakpoint.
-func (hooks) PauseTrace(c *Cluster, pause bool) {
-	defer lock(c).Unlock()
-	worldOf(c).PauseTrace(pause)
+func (t Tooling) PauseTrace(pause bool) {
+	defer lock(t.cluster).Unlock()
+	worldOf(t.cluster).PauseTrace(pause)
 }
 
 // KeepErrorSources makes the later errors of transactions support Error.MessageNamed.
-func (hooks) KeepErrorSources(c *Cluster) {
-	defer lock(c).Unlock()
-	worldOf(c).KeepsErrorSources = true
+func (t Tooling) KeepErrorSources() {
+	defer lock(t.cluster).Unlock()
+	worldOf(t.cluster).KeepsErrorSources = true
 }

@@ -205,7 +205,7 @@ func TestSummaryListsDeletedKeysLast(t *testing.T) {
 	h.Settle(h.SubmitAuto(TxnOptions{}, Op{Kind: OpDelete, Key: "a"}))
 	noError(t, h.MoveReplica("a", "n2", "n4"))
 	for limit := 1; limit <= 3; limit++ {
-		got, _ := hooks{}.ReplicaSummary(h.Cluster, "n4", SummaryLimits{Keys: limit, Versions: 1})
+		got, _ := h.Cluster.Tooling().ReplicaSummary("n4", SummaryLimits{Keys: limit, Versions: 1})
 		hasName := func(k KeyView, name string) bool { return k.Key == name }
 		if want := firstN([]string{"b", "a"}, limit); got.AllKeys != 2 || !slices.EqualFunc(got.Keys, want, hasName) {
 			t.Errorf("limit %d: got %v of %d keys, want %v of 2", limit, got.Keys, got.AllKeys, want)
@@ -221,7 +221,7 @@ func TestSummaryCountsKeysOfBothHalvesOnce(t *testing.T) {
 	noError(t, h.Kill("n3"), h.Split("b", ""), h.Lead("c", "n2"), h.Drop("n1", "n3", 1000))
 	h.store("d", "1")
 	h.recover("n3")
-	got, _ := hooks{}.ReplicaSummary(h.Cluster, "n3", SummaryLimits{Keys: 9, Versions: 1})
+	got, _ := h.Cluster.Tooling().ReplicaSummary("n3", SummaryLimits{Keys: 9, Versions: 1})
 	if len(got.Keys) != 3 || got.AllKeys != 3 {
 		t.Errorf("got %v of %d keys, want a, c and d", got.Keys, got.AllKeys)
 	}
@@ -326,7 +326,7 @@ func TestIsAbandoned(t *testing.T) {
 		if len(locks) == 0 {
 			t.Fatalf("%s: no lock is left", name)
 		}
-		if got := (hooks{}).IsAbandoned(c.Cluster, locks[0].Txn); got != test.want {
+		if got := c.Cluster.Tooling().IsAbandoned(locks[0].Txn); got != test.want {
 			t.Errorf("%s: got %t, want %t", name, got, test.want)
 		}
 	}
@@ -366,7 +366,7 @@ func TestStatusAfterHeuristicCommit(t *testing.T) {
 				if got.Outcome != outcome || !slices.Equal(got.Heuristics, want) {
 					t.Errorf("%s: got %s with %v, want %s with %v", when, got.Outcome, got.Heuristics, outcome, want)
 				}
-				for _, progress := range (hooks{}).Progress(h.Cluster, txn.ID())[test.target] {
+				for _, progress := range h.Cluster.Tooling().Progress(txn.ID())[test.target] {
 					if progress != hooktype.NoProgress {
 						t.Errorf("%s: the target of the split counts as a participant", when)
 					}

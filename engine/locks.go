@@ -101,7 +101,7 @@ func (t *Txn) ScanFor(from, to string, limit int, mode LockMode, policy IfLocked
 }
 
 // IsOlder reports whether a transaction is older than another, as the deadlock policies see it.
-func (hooks) IsOlder(c *Cluster, txn, other uint64) bool {
-	defer lock(c).Unlock()
-	return worldOf(c).Shared.Ages.IsOlder(base.TxnID(txn), base.TxnID(other))
+func (t Tooling) IsOlder(txn, other uint64) bool {
+	defer lock(t.cluster).Unlock()
+	return worldOf(t.cluster).Shared.Ages.IsOlder(base.TxnID(txn), base.TxnID(other))
 }

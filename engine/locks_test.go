@@ -20,7 +20,7 @@ var locksRows = TxnOptions{Isolation: ReadCommitted, Pessimistic: true, Node: "n
 func doAsServer(t *Txn, op Op) func() (Result, bool) { return doWithParent(t, op, "") }
 
 func doWithParent(t *Txn, op Op, parent string) func() (Result, bool) {
-	done, ticket, _ := hooks{}.Do(t, &op, parent)
+	done, ticket, _ := t.Do(&op, parent)
 	if ticket == nil {
 		result := *done
 		return func() (Result, bool) { return result, true }
@@ -96,11 +96,11 @@ func TestLockTakesParent(t *testing.T) {
 			doAsServer(other, test.other)
 			doAsServer(x, Op{Kind: OpSavepoint, Key: "s", NoLock: true})
 			op := lockRow(test.key)
-			got, ticket, _ := hooks{}.Do(x, &op, test.parent)
+			got, ticket, _ := x.Do(&op, test.parent)
 			if ticket == nil {
 				got = &Result{Pairs: got.Pairs, Err: got.Err}
 			} else if test.interrupts {
-				hooks{}.InterruptWait(ticket)
+				ticket.InterruptWait()
 			}
 			doAsServer(other, Op{Kind: OpCommit})
 			if ticket != nil {
@@ -284,9 +284,9 @@ func TestPauseTrace(t *testing.T) {
 		return len(h.Trace(0)) - before
 	}
 	whole := commit()
-	hooks{}.PauseTrace(h.Cluster, true)
+	h.Cluster.Tooling().PauseTrace(true)
 	commit()
-	hooks{}.PauseTrace(h.Cluster, false)
+	h.Cluster.Tooling().PauseTrace(false)
 	if left := len(h.Trace(0)); left != 0 {
 		t.Errorf("%d events are left from before the pause", left)
 	}

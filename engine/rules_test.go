@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"conclave/engine/internal/node"
 	"conclave/engine/internal/vfs/memfs"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/testutil/rulefile"
 )
 
@@ -107,19 +107,17 @@ func (c *ruleCluster) evaluate(words []string) any {
 		return callMethod(c.txns[verb], args)
 	case reflect.ValueOf(c.Explorer()).MethodByName(verb).IsValid():
 		return callMethod(c.Explorer(), words)
+	case reflect.ValueOf(c.Tooling()).MethodByName(verb).IsValid():
+		return callMethod(c.Tooling(), words)
 	}
 	return callMethod(c.Cluster, words)
 }
 
-// callMethod calls a hook on the receiver, or else its method. It returns the error if there is
-// one, and otherwise the first result.
+// callMethod calls a method of the receiver. It returns the error if there is one, and otherwise
+// the first result.
 func callMethod(receiver any, words []string) any {
-	args := []reflect.Value{reflect.ValueOf(receiver)}
-	method := reflect.ValueOf(hooks{}).MethodByName(words[0])
-	if !method.IsValid() {
-		method = args[0].MethodByName(words[0])
-		args = nil
-	}
+	var args []reflect.Value
+	method := reflect.ValueOf(receiver).MethodByName(words[0])
 	for _, word := range words[1:] {
 		args = append(args, parseValue(word, method.Type().In(len(args))))
 	}
@@ -296,7 +294,7 @@ var ruleInputs = map[string]func(c *ruleCluster, args []string) any{
 		return links
 	},
 	"reduce": func(c *ruleCluster, fields []string) any {
-		worldOf(c.Cluster).Reductions = node.Reductions{On: true}
+		worldOf(c.Cluster).Reductions = hooktype.Reductions{On: true}
 		setFields(&worldOf(c.Cluster).Reductions, fields)
 		return nil
 	},
@@ -407,7 +405,7 @@ func (c *ruleCluster) stat(names []string) any {
 // timers returns the timers of a node, with their remaining times. A needed one ends with "!".
 func (c *ruleCluster) timers(nodes []string) any {
 	var list []string
-	for _, timer := range (hooks{}).Pending(c.Cluster).Timers {
+	for _, timer := range c.Cluster.Tooling().Pending().Timers {
 		text := fmt.Sprint(timer.Purpose, " ", time.Duration(timer.Deadline-c.Now()))
 		if timer.IsNeeded {
 			text += "!"

@@ -13,7 +13,7 @@ import (
 
 // NewSites starts a cluster in memory, in which n1 holds no data and each item is on its site. The
 // keys must be valid and distinct, and o.Nodes must exceed the numbers of sites and of replicas.
-func (hooks) NewSites(o Options, items []hooktype.SiteItem) (*Cluster, error) {
+func NewSites(o Options, items []hooktype.SiteItem) (*Cluster, error) {
 	shape, err := o.shape()
 	if err != nil {
 		return nil, err
@@ -25,17 +25,17 @@ func (hooks) NewSites(o Options, items []hooktype.SiteItem) (*Cluster, error) {
 // The caller must not change them.
 //
 //go:noinline
-func (hooks) SiteKeys(c *Cluster) []string {
-	if stateOf(c).sites == nil {
+func (t Tooling) SiteKeys() []string {
+	if stateOf(t.cluster).sites == nil {
 		return nil
 	}
-	return stateOf(c).sites.Keys
+	return stateOf(t.cluster).sites.Keys
 }
 
 // DataNodes is like Cluster.ActiveNodes, but omits the coordinator of a cluster of sites.
-func (hooks) DataNodes(c *Cluster) []string {
-	nodes := c.ActiveNodes()
-	if stateOf(c).sites == nil {
+func (t Tooling) DataNodes() []string {
+	nodes := t.cluster.ActiveNodes()
+	if stateOf(t.cluster).sites == nil {
 		return nodes
 	}
 	return slices.DeleteFunc(nodes, func(name string) bool { return name == "n1" })
@@ -43,22 +43,23 @@ func (hooks) DataNodes(c *Cluster) []string {
 
 // BeginAs is like Cluster.Begin. In a cluster of sites, a first attempt gets the given ID if that
 // is below 100 and unused.
-func (hooks) BeginAs(c *Cluster, o TxnOptions, id uint64) (*Txn, error) {
-	defer lock(c).Unlock()
-	t, err := clientsOf(c).BeginAs((*client.Options)(&o), base.TxnID(id))
-	return (*Txn)(t.Handle()), err
+func (t Tooling) BeginAs(o TxnOptions, id uint64) (*Txn, error) {
+	defer lock(t.cluster).Unlock()
+	txn, err := clientsOf(t.cluster).BeginAs((*client.Options)(&o), base.TxnID(id))
+	return (*Txn)(txn.Handle()), err
 }
 
 // Serial returns a number that orders transactions by their BEGIN. It is the ID, unless BeginAs
 // has chosen that.
-func (hooks) Serial(c *Cluster, txn uint64) uint64 {
-	defer lock(c).Unlock()
-	return uint64(clientsOf(c).History.Reserved.Serial(base.TxnID(txn)))
+func (t Tooling) Serial(txn uint64) uint64 {
+	defer lock(t.cluster).Unlock()
+	return uint64(clientsOf(t.cluster).History.Reserved.Serial(base.TxnID(txn)))
 }
 
 // TxnSpan returns the IDs of the first and the latest transaction that have begun, or zeros if
 // none has. The writer of the sites' initial values does not count.
-func (hooks) TxnSpan(c *Cluster) (first, latest uint64) {
+func (t Tooling) TxnSpan() (first, latest uint64) {
+	c := t.cluster
 	defer lock(c).Unlock()
 	reserved := clientsOf(c).History.Reserved
 	firstSerial, latestSerial := base.TxnID(len(reserved)+1), clientsOf(c).LastTxnID()
@@ -69,9 +70,9 @@ func (hooks) TxnSpan(c *Cluster) (first, latest uint64) {
 }
 
 // SetNoVote makes a node refuse its next commit request, or cancels that (rule P6 in protocol.md).
-func (hooks) SetNoVote(c *Cluster, node string, armed bool) error {
-	defer lock(c).Unlock()
-	n, err := schedOf(c).Node(node)
+func (t Tooling) SetNoVote(node string, armed bool) error {
+	defer lock(t.cluster).Unlock()
+	n, err := schedOf(t.cluster).Node(node)
 	if err == nil {
 		n.SetNoVote(armed)
 	}
@@ -79,8 +80,8 @@ func (hooks) SetNoVote(c *Cluster, node string, armed bool) error {
 }
 
 // HasNoVote reports whether a node will refuse its next commit request.
-func (hooks) HasNoVote(c *Cluster, node string) bool {
-	defer lock(c).Unlock()
-	n, err := schedOf(c).Node(node)
+func (t Tooling) HasNoVote(node string) bool {
+	defer lock(t.cluster).Unlock()
+	n, err := schedOf(t.cluster).Node(node)
 	return err == nil && n.HasNoVote()
 }

@@ -7,7 +7,8 @@ import (
 
 // StallSince reports whether a wait has given up since EventCount was events. If so, it also
 // returns the faults that keep the cluster busy.
-func (hooks) StallSince(c *Cluster, events uint64) (plan repair.Plan, hasStalled bool) {
+func (t Tooling) StallSince(events uint64) (plan repair.Plan, hasStalled bool) {
+	c := t.cluster
 	defer lock(c).Unlock()
 	if schedOf(c).StalledAt <= events {
 		return nil, false
@@ -16,7 +17,7 @@ func (hooks) StallSince(c *Cluster, events uint64) (plan repair.Plan, hasStalled
 }
 
 // StallEvents returns the number of events without progress that prove a stall.
-func (hooks) StallEvents(c *Cluster) uint64 {
-	defer lock(c).Unlock()
-	return worldOf(c).StallEvents()
+func (t Tooling) StallEvents() uint64 {
+	defer lock(t.cluster).Unlock()
+	return worldOf(t.cluster).StallEvents()
 }

@@ -38,7 +38,7 @@ func (t *Txn) Submit(op Op) *Ticket {
 // If parent is not empty, op must take a shared lock on that key in the request for its own lock.
 // If it cannot, or would have to wait for the parent, it fails with ErrLocked for that key, and has
 // no effect.
-func (hooks) Do(t *Txn, op *Op, parent string) (result *Result, pending *Ticket, elapsed int64) {
+func (t *Txn) Do(op *Op, parent string) (result *Result, pending *Ticket, elapsed int64) {
 	mu := txnMutex(t)
 	mu.LockToRun()
 	defer mu.Unlock()
@@ -116,14 +116,14 @@ func (tk *Ticket) Cancel() error {
 // InterruptWait fails an operation that waits for another transaction with ErrLocked, as
 // Settings.LockTimeout does: unlike with Cancel, the transaction stays open. It returns false, and
 // does nothing, for a Commit and for an operation that waits for something else.
-func (hooks) InterruptWait(tk *Ticket) bool {
+func (tk *Ticket) InterruptWait() bool {
 	defer lockTicket(tk).Unlock()
 	return ticketOf(tk).InterruptWait()
 }
 
 // SetListener has l called during the event that ends the operation, which must not have ended yet.
 // l must not use the cluster. Finished does not report the ticket.
-func (hooks) SetListener(tk *Ticket, l interface{ OnDone() }) {
+func (tk *Ticket) SetListener(l interface{ OnDone() }) {
 	defer lockTicket(tk).Unlock()
 	ticketOf(tk).SetListener(l)
 }

@@ -172,13 +172,15 @@ func (c *Cluster) FireAlarm() {
 
 // AdvanceIfIdle is Advance if no event, timer or alarm is due within d, and Finished has nothing to
 // report. Otherwise it does nothing, and returns false.
-func (hooks) AdvanceIfIdle(c *Cluster, d time.Duration) bool {
+func (t Tooling) AdvanceIfIdle(d time.Duration) bool {
+	c := t.cluster
 	defer lock(c).Unlock()
 	return !clientsOf(c).HasFinished() && schedOf(c).AdvanceIfIdle(base.Time(d))
 }
 
 // SettleAll is Settle without a ticket. It returns the virtual time that has passed.
-func (hooks) SettleAll(c *Cluster) (elapsed int64) {
+func (t Tooling) SettleAll() (elapsed int64) {
+	c := t.cluster
 	defer lockToRun(c).Unlock()
 	before := clientsOf(c).Now()
 	schedOf(c).Settle(nil)
@@ -186,19 +188,19 @@ func (hooks) SettleAll(c *Cluster) (elapsed int64) {
 }
 
 // StepPoint implements STEP POINT.
-func (hooks) StepPoint(c *Cluster) StepView {
-	defer lockToRun(c).Unlock()
-	return schedOf(c).StepPoint()
+func (t Tooling) StepPoint() StepView {
+	defer lockToRun(t.cluster).Unlock()
+	return schedOf(t.cluster).StepPoint()
 }
 
 // AtStop reports whether STEP POINT has stopped within an event.
-func (hooks) AtStop(c *Cluster) bool {
-	defer lock(c).Unlock()
-	return worldOf(c).AtStop()
+func (t Tooling) AtStop() bool {
+	defer lock(t.cluster).Unlock()
+	return worldOf(t.cluster).AtStop()
 }
 
 // Pending describes the events and timers that are left.
-func (hooks) Pending(c *Cluster) hooktype.Pending {
-	defer lock(c).Unlock()
-	return worldOf(c).Pending()
+func (t Tooling) Pending() hooktype.Pending {
+	defer lock(t.cluster).Unlock()
+	return worldOf(t.cluster).Pending()
 }

@@ -78,7 +78,7 @@ func (t *Txn) HasWritten() (wrote bool) {
 }
 
 // FirstBufferedWrite returns the buffered write with the smallest key at or after from.
-func (hooks) FirstBufferedWrite(t *Txn, from string) (_ view.Write, exists bool) {
+func (t *Txn) FirstBufferedWrite(from string) (_ view.Write, exists bool) {
 	defer lockTxn(t).Unlock()
 	w, exists := txnOf(t).FirstBufferedWrite(from)
 	return view.Write{Key: w.Key, Value: w.Value.Data, Deleted: w.Value.Tombstone}, exists
@@ -160,7 +160,7 @@ func (t *Txn) SetIsolation(level Isolation) error {
 
 // RenewSnapshot moves the snapshot to the present, unless the transaction has already read or
 // written. It reports whether the snapshot is then at the present.
-func (hooks) RenewSnapshot(t *Txn) bool {
+func (t *Txn) RenewSnapshot() bool {
 	defer lockTxn(t).Unlock()
 	return txnOf(t).RenewSnapshot()
 }

@@ -47,7 +47,7 @@ func (r *viewRun) checkVersions() {
 
 	after := oneOf(r.workload, all...).CommitTS
 	later := where(all, func(v VersionView) bool { return v.CommitTS > after && isBetween(v.Key, "a2", "z1") })
-	next, found := hooks{}.NextVersion(r.Cluster, "a2", "z1", after)
+	next, found := r.Cluster.Tooling().NextVersion("a2", "z1", after)
 	r.expect("a span has a next version", found, later != nil)
 	if found {
 		byTS := func(a, b VersionView) int { return cmp.Compare(a.CommitTS, b.CommitTS) }
@@ -182,7 +182,7 @@ func (r *viewRun) checkSummaryKeys(got NodeSummary, limits SummaryLimits) {
 
 // checkReplicaSummary checks that a node shows the keys of all its replicas, and only a leader's locks.
 func (r *viewRun) checkReplicaSummary(node string) {
-	got, _ := hooks{}.ReplicaSummary(r.Cluster, node, SummaryLimits{Keys: 99, Versions: 1})
+	got, _ := r.Cluster.Tooling().ReplicaSummary(node, SummaryLimits{Keys: 99, Versions: 1})
 	locks, _ := r.LockViews(node)
 	r.expect("a follower has no locks", len(got.Locks), len(where(locks, func(l LockView) bool { return l.Key[0] != '[' })))
 	r.expect("a replica lists the keys that it counts", len(got.Keys), got.AllKeys)

@@ -398,7 +398,7 @@ func (r *viewRun) checkMessages() {
 		})
 	}
 	deadline := r.NextEventAt()
-	for _, timer := range (hooks{}).Pending(r.Cluster).Timers {
+	for _, timer := range r.Cluster.Tooling().Pending().Timers {
 		r.require("timers are in order, and none precedes the next event", timer.Deadline >= deadline, timer)
 		deadline = timer.Deadline
 	}
@@ -428,7 +428,7 @@ func (r *viewRun) checkLog(name string) {
 	limit := 1 + r.IntN(40)
 	numOmitted := max(0, len(records)-limit)
 	tail, _ := r.Records(name, limit)
-	summary, checkpointLSN := hooks{}.ReplicaSummary(r.Cluster, name, SummaryLimits{Records: limit})
+	summary, checkpointLSN := r.Cluster.Tooling().ReplicaSummary(name, SummaryLimits{Records: limit})
 	r.require("WAL n has the last n records", slices.Equal(tail, records[numOmitted:]), limit)
 	r.require("a summary has the last records", slices.Equal(summary.Log, tail), limit)
 	r.expect("a summary counts the other records", summary.LogBefore, uint64(numOmitted))
@@ -493,7 +493,7 @@ func (r *viewRun) checkReplica(v view.RaftReplica, want ReplicaView, limit int) 
 	if v.Role == view.RoleDown {
 		return
 	}
-	timer := lastOf(hooks{}.Pending(r.Cluster).Timers, func(t hooktype.Timer) bool {
+	timer := lastOf(r.Cluster.Tooling().Pending().Timers, func(t hooktype.Timer) bool {
 		return t.TimerID == hooktype.TimerID{Node: v.Node, Purpose: hooktype.Election, Range: want.Range}
 	})
 	r.expect("a replica has its own election timer", v.Deadline, timer.Deadline)
@@ -529,7 +529,7 @@ func (r *viewRun) checkSelectedEvents(txn uint64) {
 			}
 		}
 	}
-	for _, selected := range [][]TraceView{r.TraceOf(txn), hooks{}.TxnEvents(r.Cluster, txn)} {
+	for _, selected := range [][]TraceView{r.TraceOf(txn), r.Cluster.Tooling().TxnEvents(txn)} {
 		for _, e := range needed {
 			_, found := slices.BinarySearchFunc(selected, e.Seq, func(v TraceView, seq uint64) int { return cmp.Compare(v.Seq, seq) })
 			r.require("a transaction's trace has its events, its syncs and the faults", found, e)

@@ -150,7 +150,7 @@ func (r *viewRun) checkHistory() {
 	for _, level := range []Level{CheckOwn, CheckSerializable, CheckStrictSerializable} {
 		want := CheckHistory(h, level)
 		r.expect("Check agrees with the exported history", cache.Check(r.Cluster, level), want)
-		search := hooks{}.PrepareCheck(r.Cluster, level, new(sync.Mutex), nil)
+		search := r.Cluster.Tooling().PrepareCheck(level, new(sync.Mutex), nil)
 		r.expect("PrepareCheck agrees with the exported history", search().Anomalies, want)
 		r.require("each transaction gets its level", level != CheckOwn || want == nil || r.mayBreakAtomicity(), want)
 	}
@@ -225,7 +225,7 @@ func (r *viewRun) checkInDoubt() {
 	for i, p := range parts {
 		x, span, ranges := r.txn(p.Txn), r.rangeNamed(p.Range), r.participantsOf(p)
 		r.expect("PREPARED has the client's writes in its range", view.Items(p.Payload.Writes), x.writesBetween(span.From, span.To))
-		r.expect("an undecided range has no outcome", hooks{}.Progress(r.Cluster, p.Txn)[p.Node][p.Range], hooktype.Prepared)
+		r.expect("an undecided range has no outcome", r.Cluster.Tooling().Progress(p.Txn)[p.Node][p.Range], hooktype.Prepared)
 		got := doubts[i]
 		want := got
 		want.Txn = p.Txn

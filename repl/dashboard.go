@@ -8,7 +8,6 @@ import (
 	"conclave/internal/course/syllabus"
 	"conclave/internal/sessionapi/crashreport"
 	"conclave/internal/sessionapi/live"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -67,8 +66,8 @@ func (r *runner) runDashboard() {
 	r.inDashboard.Store(true)
 	sess := r.sess.Load()
 	policy := sess.SetPolicy(session.Prompt)
-	sessionhook.Sessions.SetPromptResults(sess, r.latestResults.results)
-	sessionhook.Sessions.SetPromptJournalLens(sess, r.latestResults.journalLens)
+	sess.Tooling().SetPromptResults(r.latestResults.results)
+	sess.Tooling().SetPromptJournalLens(r.latestResults.journalLens)
 	err := errNoDashboard
 	if show := r.opts.Dashboard; show != nil {
 		err = show(&Screen{
@@ -83,10 +82,10 @@ func (r *runner) runDashboard() {
 	sess.SetPolicy(policy)
 	// The dashboard may have undone those statements.
 	r.latestResults = keptResults{}
-	sessionhook.Sessions.SetPromptResults(sess, nil)
+	sess.Tooling().SetPromptResults(nil)
 	r.lastLesson = ""
 	r.fix = ""
-	sessionhook.Sessions.SetPaste(sess, 0)
+	sess.Tooling().SetPaste(0)
 	r.inDashboard.Store(false)
 	if err != nil {
 		r.printError("conclave: " + lang.Escape(err.Error()))

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 )
 
@@ -13,7 +12,7 @@ const closeGrace = 5 * time.Second
 
 // reportRecovery prints to standard error what the data folder held, if anything.
 func (r *runner) reportRecovery() {
-	if found := sessionhook.Sessions.Recovered(r.sess.Load()); found != "" {
+	if found := r.sess.Load().Tooling().Recovered(); found != "" {
 		r.printError("conclave: " + lang.Escape(found))
 	}
 }
@@ -29,7 +28,7 @@ func (r *runner) printGCNotice(notice string) {
 // the run fail. The statement that met the error may have succeeded, or have expected one.
 func (r *runner) reportDiskError() {
 	sess := r.sess.Load()
-	if sess == nil || sessionhook.Sessions.DataDir(sess) == "" {
+	if sess == nil || sess.Tooling().DataDir() == "" {
 		return
 	}
 	if e, ok := sess.Cluster().DiskError().(*engine.Error); ok && e.Message != r.diskError {
@@ -48,7 +47,7 @@ func (r *runner) closeBeforeExit() {
 	r.exiting.Store(true)
 	r.interrupted.Store(true)
 	closed := make(chan error, 1)
-	go func() { closed <- sessionhook.Sessions.CloseDir(sess) }()
+	go func() { closed <- sess.Tooling().CloseDir() }()
 	select {
 	case <-closed:
 	case <-time.After(closeGrace):

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/internal/lessoncmd"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -16,7 +15,7 @@ const maxHeldFailures = 1000
 
 // reportFailures prints the failures that are ready to standard error.
 func (r *runner) reportFailures() {
-	failures := sessionhook.Sessions.TakeFailures(r.sess.Load())
+	failures := r.sess.Load().Tooling().TakeFailures()
 	if r.opts.Changes != nil && r.out.failed() {
 		return // the failure is only the interrupt caused by the closed output
 	}
@@ -44,7 +43,7 @@ func (r *runner) takePassedErrors() []session.Failure {
 		return nil
 	}
 	r.hasReportedPassed = true
-	return sessionhook.Sessions.ScriptReport(sess).PassedErrors()
+	return sess.Tooling().ScriptReport().PassedErrors()
 }
 
 // reportLastFailures reports the remaining failures at the end of a script.
@@ -61,7 +60,7 @@ func (r *runner) reportStop(isPartial bool) {
 	if isGenerated || r.out.failed() || r.interrupted.Load() {
 		return
 	}
-	lines := sessionhook.Sessions.ScriptReport(r.sess.Load()).Describe(isPartial)
+	lines := r.sess.Load().Tooling().ScriptReport().Describe(isPartial)
 	for i, line := range lines {
 		if i == 0 {
 			line = "conclave: " + line
@@ -78,7 +77,7 @@ func (r *runner) reportPlacement() {
 	if !lessoncmd.IsSet(r.opts) || r.out.failed() || r.interrupted.Load() {
 		return
 	}
-	if hint := sessionhook.Sessions.PlacementHint(r.sess.Load()); hint != "" {
+	if hint := r.sess.Load().Tooling().PlacementHint(); hint != "" {
 		r.printError("conclave: " + lang.Escape(hint))
 	}
 }

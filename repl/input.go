@@ -5,16 +5,12 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/sessionapi/input"
 	"conclave/internal/sessionapi/prompt"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/terminal"
 )
-
-var terminalHooks = terminal.Internal(hooktype.Key{})
 
 // activePaste is the bracketed paste to which the latest line of the terminal belongs.
 type activePaste struct {
@@ -83,14 +79,14 @@ func (r *runner) readLine(reader *input.Prompt) (text string, following []string
 		return complete(reader.Held()+before, widest)
 	}
 	r.flushBeforePrompt()
-	line, err := terminalHooks.ReadInput(r.tty, label)
+	line, err := r.tty.ReadInput(label)
 	// The user has read everything above the prompt, so the line's output starts a new page.
 	r.out.rows = 0
 	if line.Paste != r.paste.id {
 		r.paste = activePaste{id: line.Paste}
 	}
 	if r.remote == nil {
-		sessionhook.Sessions.SetPaste(r.sess.Load(), line.Paste)
+		r.sess.Load().Tooling().SetPaste(line.Paste)
 	}
 	return line.Text, line.Following, err
 }
@@ -103,11 +99,11 @@ func (r *runner) beginPaste(reader *input.Prompt, lines []string) bool {
 	if refusal == nil {
 		return true
 	}
-	terminalHooks.TakeRestOfPaste(r.tty)
+	r.tty.TakeRestOfPaste()
 	if r.remote != nil {
 		r.remote.refusePaste(refusal.Stmts)
 	} else {
-		sessionhook.Sessions.RefusePaste(r.sess.Load(), refusal.Stmts)
+		r.sess.Load().Tooling().RefusePaste(refusal.Stmts)
 	}
 	r.announce(label{red, "error " + lang.CodeSyntax}, refusal.Summary())
 	for _, e := range refusal.Errors {
@@ -137,7 +133,7 @@ func (r *runner) showPasteError(e input.PasteError) {
 
 // takeRestOfPaste returns the statements that are left of a paste, which then are not read.
 func (r *runner) takeRestOfPaste() []lang.Statement {
-	return r.paste.reader.SkipRestOfPaste(terminalHooks.TakeRestOfPaste(r.tty))
+	return r.paste.reader.SkipRestOfPaste(r.tty.TakeRestOfPaste())
 }
 
 // addToHistory adds an entry to the history, unless it would come back as another statement.

@@ -10,7 +10,6 @@ import (
 	"conclave/internal/osfile/paths"
 	"conclave/internal/sessionapi/input"
 	"conclave/internal/sessionapi/prompt"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/internal/text/version"
 	"conclave/repl/lang"
@@ -110,7 +109,7 @@ func (p *promptLoop) welcome() {
 	head := fmt.Sprintf("conclave %s   %s   snapshot isolation   two-phase commit   seed %d",
 		version.Name, phrase.Count(int64(state.All), "node"), seed)
 	p.screen.line(p.text.Style.painted(bold, head))
-	switch found := sessionhook.Sessions.Recovered(p.sess.Load()); {
+	switch found := p.sess.Load().Tooling().Recovered(); {
 	case found != "":
 		p.screen.line(lang.Escape(found) + ".  Try:  SCAN LIMIT 10")
 	case p.opts.Data != "":

@@ -104,7 +104,7 @@ func (r *remoteRunner) serveKeyboard() {
 	p.loop(func(entry input.Entry) bool {
 		p.runInterruptibly(func() { r.runEntry(entry) })
 		// A Ctrl-Z that was typed during a wait would stop the terminal now, with the lock that it has just got.
-		terminalHooks.IgnoreTypedAheadSuspend(r.tty)
+		r.tty.IgnoreTypedAheadSuspend()
 		return r.canContinue()
 	})
 	r.interrupted.Store(false) // interrupting a line does not affect the exit code
@@ -171,7 +171,7 @@ func (r *remoteRunner) runEntry(entry input.Entry) {
 	r.exchange(remote.Run, entry.Text, r.receiveForLine)
 	r.unfinished = nil
 	if r.interrupted.Load() && r.tty != nil {
-		terminalHooks.DiscardTypeahead(r.tty)
+		r.tty.DiscardTypeahead()
 	}
 	wasCancelled := r.status.WasCancelled || r.interrupted.Load()
 	if wasCancelled && !r.interrupted.Load() && r.tty != nil { // only Ctrl-C discards what has been typed ahead

@@ -14,7 +14,6 @@ import (
 	"conclave/internal/osfile/tty"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/sessionapi/prompt"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/ascii"
 	"conclave/internal/text/linear"
 	"conclave/internal/text/progress"
@@ -116,7 +115,7 @@ func (r *runner) startCluster(config session.Config) error {
 		}
 	}
 	if lessoncmd.IsSet(r.opts) {
-		config = sessionhook.Sessions.WithPassedErrors(config)
+		config = config.WithPassedErrors()
 	}
 	if r.text != nil {
 		config.Sourced = r.beforeSourced
@@ -173,7 +172,7 @@ func (r *runner) progress(line string) {
 func (r *runner) runAll(stmts []lang.Statement, at session.Place) bool {
 	for i := range stmts {
 		if !r.step(stmts[i:], at) {
-			sessionhook.Sessions.LeaveOut(r.sess.Load(), stmts[i+1:])
+			r.sess.Load().Tooling().LeaveOut(stmts[i+1:])
 			return false
 		}
 	}
@@ -199,7 +198,7 @@ func (r *runner) step(stmts []lang.Statement, at session.Place) bool {
 	sess.Stream(stmts[0], at, r.onResult)
 	if r.opts.Data != "" { // a process that is killed should have printed its commits
 		r.out.flush()
-		r.printGCNotice(sessionhook.Sessions.TakeGCNotice(sess))
+		r.printGCNotice(sess.Tooling().TakeGCNotice())
 	}
 	if r.openDashboard {
 		r.openDashboard = false
@@ -229,7 +228,7 @@ func (r *runner) runLine(stmts []lang.Statement) bool {
 		more = r.step(rest, at)
 		return more
 	})
-	if isPasted && sessionhook.Sessions.HasPasteStopped(sess) {
+	if isPasted && sess.Tooling().HasPasteStopped() {
 		// Line only adds these statements to its report.
 		skipped = cmp.Or(sess.Line(r.takeRestOfPaste(), nil), skipped)
 	}
@@ -329,7 +328,7 @@ func (r *runner) printError(line string) {
 // finish ends a run: it rolls back open transactions, and reports them and any remaining failures.
 func (r *runner) finish() {
 	sess := r.sess.Load()
-	gcNotice := sessionhook.Sessions.ClosingGCNotice(sess)
+	gcNotice := sess.Tooling().ClosingGCNotice()
 	end := sess.End()
 	r.hasEnded = true
 	for i := range end.Results {
@@ -392,7 +391,7 @@ func (r *runner) echoStatement(rest []lang.Statement) {
 		return
 	}
 	r.expectEchoed = st.Arrow
-	if st.Arrow || sessionhook.Sessions.HaltsBefore(r.sess.Load(), st) {
+	if st.Arrow || r.sess.Load().Tooling().HaltsBefore(st) {
 		return
 	}
 	line := lang.Escape(st.Canonical())

@@ -15,7 +15,6 @@ import (
 	"conclave/internal/osfile/paths"
 	"conclave/internal/osfile/signals"
 	"conclave/internal/sessionapi/remote"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/synonym"
 	"conclave/internal/text/textfile"
 	"conclave/repl/internal/trait"
@@ -236,7 +235,7 @@ func (r *runner) runOnCluster(scripts []script) {
 	more := true
 	for _, s := range scripts {
 		if !more {
-			sessionhook.Sessions.LeaveOut(sess, s.stmts)
+			sess.Tooling().LeaveOut(s.stmts)
 			continue
 		}
 		if slices.ContainsFunc(s.stmts, isA[lang.Back]) {
@@ -247,7 +246,7 @@ func (r *runner) runOnCluster(scripts []script) {
 		more = r.runAll(s.stmts, session.Place{File: s.name})
 		if more {
 			r.endScript(s.name, s.source)
-			sessionhook.Sessions.EndScript(sess, hooktype.ScriptFollows)
+			sess.Tooling().EndScript(hooktype.ScriptFollows)
 			more = !sess.Halted()
 		}
 	}
@@ -267,10 +266,10 @@ func (r *runner) stay() int {
 		return r.readStdin()
 	}
 	sess := r.sess.Load()
-	sessionhook.Sessions.EndScript(sess, hooktype.UserFollows)
+	sess.Tooling().EndScript(hooktype.UserFollows)
 	r.reportLastFailures()
 	r.reportStop(false)
-	sessionhook.Sessions.ForgetScript(sess)
+	sess.Tooling().ForgetScript()
 	sess.SetPolicy(session.Prompt)
 	r.tty.Hold()
 	return newPromptLoop(r).serve()

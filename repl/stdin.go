@@ -11,7 +11,6 @@ import (
 
 	"conclave/internal/osfile/paths"
 	"conclave/internal/sessionapi/input"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 )
@@ -79,7 +78,7 @@ func (r *runner) countRest(in *statementReader) bool {
 			if !more {
 				return true
 			}
-			sessionhook.Sessions.LeaveOut(r.sess.Load(), stmts)
+			r.sess.Load().Tooling().LeaveOut(stmts)
 		case <-deadline:
 			return false
 		}

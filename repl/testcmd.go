@@ -13,7 +13,6 @@ import (
 	"conclave/internal/osfile/paths"
 	"conclave/internal/osfile/signals"
 	"conclave/internal/osfile/userfile"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/internal/scriptinput"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -227,7 +226,7 @@ func (r *runner) firstFailure(path string, timedOut *atomic.Bool, warnings *test
 	}
 	for i, st := range stmts {
 		if sess.Halted() || sess.Quit() || r.interrupted.Load() || timedOut.Load() {
-			sessionhook.Sessions.LeaveOut(sess, stmts[i:])
+			sess.Tooling().LeaveOut(stmts[i:])
 			break
 		}
 		sess.Stream(st, session.Place{File: path}, func(res *session.Result) { warnings.addResult(sess, res) })
@@ -236,7 +235,7 @@ func (r *runner) firstFailure(path string, timedOut *atomic.Bool, warnings *test
 		warnings.addPendingCheck(sess)
 	}
 	sess.End()
-	if report := sessionhook.Sessions.ScriptReport(sess); len(report.Failures) > 0 {
+	if report := sess.Tooling().ScriptReport(); len(report.Failures) > 0 {
 		f := report.Failures[0]
 		return &testFailure{
 			Failure:      f,

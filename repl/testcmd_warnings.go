@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/verdict"
 	"conclave/repl/internal/scriptlimit"
 	"conclave/repl/internal/warning"
@@ -54,7 +53,7 @@ func (w *testWarnings) addResult(sess *session.Sessions, res *session.Result) {
 
 // addPendingCheck adds a warning if the script has scheduled a CHECK that has not run.
 func (w *testWarnings) addPendingCheck(sess *session.Sessions) {
-	if check, at := sessionhook.Sessions.PendingCheck(sess); check != nil {
+	if check, at := sess.Tooling().PendingCheck(); check != nil {
 		limit := verdict.PendingStatement{Statement: check.Statement, Due: check.Time}
 		w.list = append(w.list, placedWarning{warning.ForLimit(limit), at.File, at.Line})
 	}

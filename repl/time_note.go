@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/text/phrase"
 )
@@ -30,7 +29,7 @@ func (p *promptLoop) noteTime() {
 // effectOfTime returns the first change that needs only time, or "", and a time that allows for it.
 func effectOfTime(c *engine.Cluster) (effect string, after time.Duration) {
 	var doubts []engine.InDoubtView
-	for _, t := range enginehook.Engine.Pending(c).Timers {
+	for _, t := range c.Tooling().Pending().Timers {
 		if !t.IsNeeded {
 			continue
 		}

@@ -8,7 +8,6 @@ import (
 	"conclave/internal/course/quiz"
 	"conclave/internal/course/webpage"
 	"conclave/internal/explain/why"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/linear"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
@@ -95,7 +94,7 @@ func latestAccount(sess *session.Sessions) *webpage.Account {
 		return nil
 	}
 	slices.Sort(txns)
-	names := sessionhook.Sessions.TxnNamer(sess)
+	names := sess.Tooling().TxnNamer()
 	for _, txn := range slices.Backward(txns) {
 		if a := why.Of(sess.Cluster(), txn, names); len(a.Faults) > 0 {
 			return webpage.AccountOf(a)

@@ -2,7 +2,6 @@ package repl
 
 import (
 	"conclave/internal/explain/why"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -40,7 +39,7 @@ func (h *whyHint) affectedTxn(res *session.Result, sess *session.Sessions) strin
 		h.checksLeft--
 		if len(why.Of(sess.Cluster(), txn, nil).Faults) > 0 {
 			h.isDone = true
-			return sessionhook.Sessions.TxnNamer(sess).Argument(txn)
+			return sess.Tooling().TxnNamer().Argument(txn)
 		}
 	}
 	return ""

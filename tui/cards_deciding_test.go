@@ -9,7 +9,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/testutil/testsize"
 	"conclave/tui/internal/detail"
@@ -104,7 +103,7 @@ func TestDecidingRecordAfterTwelveTransactions(t *testing.T) {
 
 func TestDecidingRecordIsBold(t *testing.T) {
 	t.Parallel()
-	bold := style.Internal(hooktype.Key{}).StrongGood()
+	bold := style.StrongGood()
 	s := newHarness(t, "", 80, 24).withoutScenes().enter(commitOnTwoNodes)
 	for _, theme := range []string{"dark", "light", "plain"} {
 		s.useTheme(theme).wantInk(`◆● COMMIT T1 @2 n1, n3`, bold, true)

@@ -12,7 +12,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/protocol/timestamp"
 	"conclave/internal/testutil/testsize"
 	"conclave/repl/lesson"
@@ -80,7 +79,7 @@ func (s *harness) cardFaults() (faults []string) {
 		return cardOf(screen, n) != ""
 	})
 	for _, name := range c.NodeNames() {
-		node, _ := enginehook.Engine.ReplicaSummary(c, name,
+		node, _ := c.Tooling().ReplicaSummary(name,
 			engine.SummaryLimits{Keys: 500, Versions: 20, Records: 40})
 		var own []string
 		if card := cardOf(screen, name); card != "" {

@@ -24,7 +24,6 @@ import (
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/sessionapi/crashreport"
 	"conclave/internal/sessionapi/prompt"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/linear"
 	"conclave/repl"
 	"conclave/repl/command"
@@ -154,7 +153,7 @@ func (flags *dashFlags) run(o *repl.Options, args []string) int {
 
 // runWithNewSessions opens the sessions and the history of w, and shows the dashboard until it ends.
 func runWithNewSessions(o *repl.Options, w *World) int {
-	config := sessionhook.Sessions.WithPassedErrors(o.Config())
+	config := o.Config().WithPassedErrors()
 	// As at the plain prompt, an error does not end the run, and a terminal is available.
 	config.Policy = session.Prompt
 	config.Screen = true
@@ -171,7 +170,7 @@ func runWithNewSessions(o *repl.Options, w *World) int {
 	for _, st := range webpage.Current.TakeStoredWork() {
 		w.Sessions.Execute(st, session.Place{File: stdinName})
 	}
-	if recoveryReport := sessionhook.Sessions.Recovered(w.Sessions); recoveryReport != "" {
+	if recoveryReport := w.Sessions.Tooling().Recovered(); recoveryReport != "" {
 		fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(recoveryReport))
 	}
 	var warning string
@@ -235,13 +234,13 @@ func runUntilExit(o *repl.Options, w *World) int {
 		caught.Save(w.Sessions, o.Stderr)
 		return 1
 	}
-	if notice := sessionhook.Sessions.ClosingGCNotice(w.Sessions); notice != "" {
+	if notice := w.Sessions.Tooling().ClosingGCNotice(); notice != "" {
 		fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(notice))
 	}
 	if w.hasUserRun && caughtSignal.Load() == 0 && webpage.Current == nil {
 		err = cmp.Or(err, w.endRun())
 	}
-	err = cmp.Or(err, sessionhook.Sessions.CloseDir(w.Sessions))
+	err = cmp.Or(err, w.Sessions.Tooling().CloseDir())
 	signalNumber := int(caughtSignal.Load())
 	switch {
 	case signalNumber != 0:
@@ -335,7 +334,7 @@ func Dashboard(s *repl.Screen) error {
 		// The plain prompt has run the lesson, and has reported any error.
 		w.lessonToReplay, _ = openLesson(s.Lessons, s.Lesson)
 	}
-	defer sessionhook.Sessions.PassErrors(s.Sessions)()
+	defer s.Sessions.Tooling().PassErrors()()
 	_, err := Run(w)
 	return err
 }

@@ -11,7 +11,6 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	_ "conclave/engine/enginetest/steady"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl"
 	"conclave/repl/command"
 	"conclave/repl/compare"
@@ -48,10 +47,10 @@ type harness struct {
 // newHarness returns a w by h dashboard for script, which may be empty.
 func newHarness(t testing.TB, script string, w, h int) *harness {
 	t.Helper()
-	sess, err := session.New(sessionhook.Sessions.WithPassedErrors(session.Config{
+	sess, err := session.New(session.Config{
 		Screen: true, Lessons: os.DirFS("../scripts"), Explore: explore.Statement,
 		Compare: compare.Scripts,
-	}))
+	}.WithPassedErrors())
 	if err != nil {
 		t.Fatal(err)
 	}

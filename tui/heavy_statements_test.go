@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 )
 
@@ -48,7 +47,7 @@ func (s *harness) enterAtOnce(lines ...string) *harness {
 }
 
 func (s *harness) replayedEvents() uint64 {
-	return sessionhook.Sessions.ReplayedEvents(s.m.world.Sessions)
+	return s.m.world.Sessions.Tooling().ReplayedEvents()
 }
 
 // savedRun returns what SAVE writes now.
@@ -73,7 +72,7 @@ func TestHeavyStatementsAreNotReplayed(t *testing.T) {
 		t.Run(run.name, func(t *testing.T) {
 			fast, slow := newHarness(t, "", 80, 24), newHarness(t, "", 80, 24)
 			both := func(name string, act func(*harness)) {
-				sessionhook.Sessions.DropSnapshots(slow.m.world.Sessions)
+				slow.m.world.Sessions.Tooling().DropSnapshots()
 				before := fast.replayedEvents()
 				act(fast)
 				act(slow)

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -19,7 +18,7 @@ const scriptWithError = "PUT alice 1\nKILL n1\nGET alice\nRECOVER n1\nGET alice\
 
 // passedErrors returns the messages that the dashboard would print for the errors that it has passed.
 func (s *harness) passedErrors() (messages []string) {
-	for _, f := range sessionhook.Sessions.ScriptReport(s.m.world.Sessions).PassedErrors() {
+	for _, f := range s.m.world.Sessions.Tooling().ScriptReport().PassedErrors() {
 		messages = append(messages, f.Message)
 	}
 	return messages
@@ -184,7 +183,7 @@ func TestDashboardShowsResultsOfPrompt(t *testing.T) {
 	s := newHarness(t, "", 80, 24)
 	sess := s.m.world.Sessions
 	stmts, _ := lang.ParseLine("GET bob", 1)
-	sessionhook.Sessions.SetPromptResults(sess, sess.Execute(stmts[0], session.Place{File: "-"}))
+	sess.Tooling().SetPromptResults(sess.Execute(stmts[0], session.Place{File: "-"}))
 	s.reopen("DASHBOARD")
 	s.shows("GET bob", "you can type statements")
 	if s.m.isEditing() {

@@ -7,7 +7,6 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"conclave/internal/sessionapi/input"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/terminal"
 	"conclave/tui/drive"
 	"conclave/tui/internal/player"
@@ -125,7 +124,7 @@ func newModel(w *World) *model {
 	}
 	m.refreshScene()
 	w.hasTxnFromREPL = w.returnsToREPL && hasRunTxn(w.Sessions)
-	w.hasDataDir = sessionhook.Sessions.DataDir(w.Sessions) != ""
+	w.hasDataDir = w.Sessions.Tooling().DataDir() != ""
 	if w.Script == nil && !w.returnsToREPL && w.served == nil {
 		// There is nothing to watch until the user types.
 		m.prompt.isInUse = true

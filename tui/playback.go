@@ -7,7 +7,6 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/tui/internal/detail"
 )
 
@@ -106,7 +105,7 @@ func (m *model) updatePlayState() {
 	case p.isPausedByError:
 		p.halt()
 		// The command must report the error even if the user quits here, or types a statement.
-		sessionhook.Sessions.PassErrorsOfLine(d.Sessions(), errorLine)
+		d.Sessions().Tooling().PassErrorsOfLine(errorLine)
 		m.notice = fmt.Sprintf("paused after the error in line %d: space goes on", errorLine)
 	case isAtPauseStatement:
 		p.state = p.state.paused()

@@ -11,7 +11,6 @@ import (
 
 	"conclave/internal/course/webpage"
 	"conclave/internal/sessionapi/live"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/screen"
@@ -119,8 +118,8 @@ func TestResultListIncludesThePlainPrompt(t *testing.T) {
 		results = append(results, world.Sessions.Execute(st, session.Place{File: "-"})...)
 		journalLens = append(journalLens, world.Sessions.Entered())
 	}
-	sessionhook.Sessions.SetPromptResults(world.Sessions, results)
-	sessionhook.Sessions.SetPromptJournalLens(world.Sessions, journalLens)
+	world.Sessions.Tooling().SetPromptResults(results)
+	world.Sessions.Tooling().SetPromptJournalLens(journalLens)
 	s := &harness{t: t, m: newModel(world)}
 	s.send(tea.WindowSizeMsg{Width: 80, Height: 24})
 	checkRule(t, "at first", s.listed(), "INCR a 1 → 1; INCR a 2 → 3")
@@ -233,7 +232,7 @@ func TestResultListHasTheTextOfASyntaxErrorAtThePlainPrompt(t *testing.T) {
 		world := newHarness(t, "", 80, 24).m.world
 		_, errs := lang.ParseLine(line, 1)
 		results := world.Sessions.Execute(lang.Statement{Node: lang.Invalid{Err: errs[0]}}, session.Place{File: "-"})
-		sessionhook.Sessions.SetPromptResults(world.Sessions, results)
+		world.Sessions.Tooling().SetPromptResults(results)
 		s := &harness{t: t, m: newModel(world)}
 		s.send(tea.WindowSizeMsg{Width: 80, Height: 24})
 		s.press("@").shows("main       " + line)

@@ -13,7 +13,6 @@ import (
 	"conclave/internal/course/quiz"
 	"conclave/internal/course/webpage"
 	"conclave/internal/sessionapi/live"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/session"
 	"conclave/repl/terminal"
 	"conclave/tui/drive"
@@ -148,7 +147,7 @@ func Run(w *World) (*session.Failure, error) {
 		return nil, caught
 	}
 	w.hasUserRun = !m.jobs.isBusy && (m.prompt.hasEnteredLine() || !m.hasScript() || w.Sessions.Quit())
-	report := sessionhook.Sessions.ScriptReport(w.Sessions)
+	report := w.Sessions.Tooling().ScriptReport()
 	w.replayReport = report.DescribeReplay(!m.driver.Ended())
 	w.passedErrors = report.PassedErrors()
 	w.stopAdvice = detail.FactsOf(&m.scene.Step).StopAdvice

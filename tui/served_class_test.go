@@ -9,7 +9,6 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"conclave/internal/sessionapi/live"
-	"conclave/internal/sessionapi/sessionhook"
 )
 
 // newClass returns a server with a password, on a screen of 80x24.
@@ -24,8 +23,8 @@ func newClass(t *testing.T, terminals ...string) *fakeServer {
 }
 
 func (f *fakeServer) join(name string) *harness {
-	sessionhook.Sessions.AddSession(f.sess, name)
-	sessionhook.Sessions.MarkTerminal(f.sess, name)
+	f.sess.Tooling().AddSession(name)
+	f.sess.Tooling().MarkTerminal(name)
 	f.terminals = slices.Insert(f.terminals, 0, live.Terminal(name))
 	return f.serve("")
 }

@@ -6,10 +6,8 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/keyrange"
 	"conclave/internal/protocol"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/detail"
@@ -31,11 +29,11 @@ const maxExampleNodes = 3
 // suggestCommit returns a commit that writes to several nodes of the cluster, or the zero
 // value if the cluster has data, has run a transaction, or is set up by EXERCISE.
 func suggestCommit(sess *session.Sessions) (f firstCommit) {
-	if hasRunTxn(sess) || sessionhook.Sessions.IsInExercise(sess) {
+	if hasRunTxn(sess) || sess.Tooling().IsInExercise() {
 		return f
 	}
 	c := sess.Cluster()
-	siteKeys := enginehook.Engine.SiteKeys(c)
+	siteKeys := c.Tooling().SiteKeys()
 	// CLUSTER SITES places its keys with initial values, as in a textbook.
 	hasSites := siteKeys != nil
 	const anyPrefix, maxKeys = "", 1
@@ -76,7 +74,7 @@ func suggestCommit(sess *session.Sessions) (f firstCommit) {
 		{Text: then, Statement: "RECOVER n1"},
 	}
 	// A data folder's cluster cannot be replaced.
-	if !hasSites && sessionhook.Sessions.DataDir(sess) == "" {
+	if !hasSites && sess.Tooling().DataDir() == "" {
 		f.invitation = append(f.invitation, screen.Invitation{
 			Text:      "For a textbook's example, begin with ",
 			Statement: "CLUSTER SITES A=100 | B=50",

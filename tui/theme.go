@@ -8,9 +8,7 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"conclave/internal/course/webpage"
-	"conclave/internal/engineapi/hooktype"
 	"conclave/repl"
-	"conclave/repl/terminal"
 	"conclave/tui/style"
 )
 
@@ -54,12 +52,11 @@ func (w *World) queryTerminal(p *tea.Program) {
 	if w.Terminal == nil {
 		return
 	}
-	hooks := terminal.Internal(hooktype.Key{})
 	if w.symbols == measuredSymbols {
-		hooks.QuerySymbolWidth(w.Terminal, func() { p.Send(wideSymbolsMsg{}) })
+		w.Terminal.QuerySymbolWidth(func() { p.Send(wideSymbolsMsg{}) })
 	}
 	if w.followsBackground && w.Profile != style.NoColour && webpage.Current == nil {
-		hooks.QueryBackground(w.Terminal, func(isLight bool) { p.Send(backgroundMsg{isLight}) })
+		w.Terminal.QueryBackground(func(isLight bool) { p.Send(backgroundMsg{isLight}) })
 	}
 }
 
@@ -73,12 +70,11 @@ func (m *model) chooseTheme(name string) {
 	m.chosenTheme = name
 	isLight := m.world.Theme == "light"
 	theme := cmp.Or(name, m.world.Theme)
-	themes := style.Internal(hooktype.Key{})
 	if m.profile == style.NoColour && !m.world.keepsAttributes {
-		m.styles = themes.NewForBackground(theme, m.profile, isLight)
+		m.styles = style.NewForBackground(theme, m.profile, isLight)
 		return
 	}
-	m.styles = themes.NewWithAttributes(theme, m.profile, isLight)
+	m.styles = style.NewWithAttributes(theme, m.profile, isLight)
 }
 
 func (m *model) nextTheme() {

@@ -10,7 +10,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/testutil/testsize"
 	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
@@ -236,7 +235,7 @@ func (truth *lockTruth) graphFaults(g *drawnGraph) (faults []string) {
 // checkWaits checks the screen at each size, and returns how many boxes it has read back. The
 // victims after event since must be shown.
 func (s *harness) checkWaits(where string, since uint64) (numBoxes int) {
-	if from := sessionhook.Sessions.Playing(s.m.driver.Sessions()).From; from > since {
+	if from := s.m.driver.Sessions().Tooling().Playing().From; from > since {
 		// A PLAY shows the victims of its latest step.
 		since = from - 1
 	}

@@ -12,7 +12,6 @@ import (
 
 	"conclave/internal/course/syllabus"
 	"conclave/internal/course/webpage"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/detail"
@@ -238,7 +237,7 @@ func TestRunIsUnchangedWhilePageReadsIt(t *testing.T) {
 	defer func() { webpage.Current = nil }()
 	s := newHarness(t, "", 80, 24)
 	revision := func() [3]uint64 {
-		current, _ := sessionhook.Sessions.Revision(s.m.world.Sessions)
+		current, _ := s.m.world.Sessions.Tooling().Revision()
 		return current
 	}
 	checkWaitsForReader := func(name string, change func()) {

@@ -50,18 +50,3 @@ func NeedMutants(t *testing.T) {
 		t.Skip("needs -tags mutants")
 	}
 }
-
-// Deprecated: use [Mutant].
-type Mistake = Mutant
-
-// Deprecated: use [Activate].
-func Plant(m Mutant) (restore func()) { return Activate(m) }
-
-// Deprecated: use [NeedMutants].
-func NeedMistakes(t *testing.T) {
-	t.Helper()
-	NeedMutants(t)
-}
-
-// Deprecated: use [Mutant].
-type Mutation = Mutant

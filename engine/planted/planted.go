@@ -17,6 +17,3 @@ const (
 
 // Active reports whether the mutant with the given number is active.
 func Active(number int) bool { return mutant.Active(mutant.ID(number)) }
-
-// Deprecated: use [Active].
-func Mistake(number int) bool { return Active(number) }

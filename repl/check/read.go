@@ -15,7 +15,6 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/engineapi/anomalyname"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/osfile/paths"
 	anomalykind "conclave/internal/protocol/anomaly"
 	"conclave/internal/text/phrase"
@@ -90,7 +89,7 @@ func checkFile(o *repl.Options, name, level string) (*report, error) {
 	}
 	anomalies, suspected := checkNative(h, checkLevel)
 	rep := &report{Level: checkLevel.String(), Count: len(h.Txns), limits: checklimit.OfHistory(h)}
-	rep.limits = append(rep.limits, checklimit.OfSearch(enginehook.Search{Anomalies: anomalies})...)
+	rep.limits = append(rep.limits, checklimit.OfSearch(engine.AnomalySearch{Anomalies: anomalies})...)
 	if len(anomalies) == 0 && len(suspected) > 0 {
 		// This limit is advice on the input, so its text goes to standard error.
 		limit := verdict.UnknownVersionOrder{Anomaly: suspected[0].Name}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"conclave/internal/osfile/userfile"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/ascii"
 	"conclave/internal/text/linear"
 	"conclave/internal/text/phrase"
@@ -112,7 +111,7 @@ type comparison struct {
 // compare runs a script under the configurations of --under.
 func (c *compareCmd) compare(config session.Config, script compare.Script) *comparison {
 	found := &comparison{}
-	config = sessionhook.Sessions.WithLimitHandler(config, func(limit verdict.Limit) {
+	config = config.WithLimitHandler(func(limit verdict.Limit) {
 		found.limits = append(found.limits, limit)
 	})
 	found.rows, found.text = compare.Scripts(script, c.names, config, func() bool { return false })

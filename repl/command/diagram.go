@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"conclave/internal/osfile/userfile"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl"
 	"conclave/repl/handout"
@@ -91,10 +90,10 @@ func (d *diagramFlags) run(o *repl.Options, args []string) int {
 	}
 	config, printHint := hintedConfig(o)
 	defer printHint()
-	config = sessionhook.Sessions.WithWarningHandler(config, func(line string) {
+	config = config.WithWarningHandler(func(line string) {
 		fmt.Fprintln(o.Stderr, lang.Escape(line))
 	})
-	text, failures, err := d.draw(script, sessionhook.Sessions.WithPassedErrors(config), format)
+	text, failures, err := d.draw(script, config.WithPassedErrors(), format)
 	if err != nil {
 		return Usage(o, "diagram", "%v", err)
 	}

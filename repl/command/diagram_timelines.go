@@ -6,7 +6,6 @@ import (
 
 	"conclave/internal/draw/timeline"
 	"conclave/internal/draw/timeline/txns"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/handout"
 	"conclave/repl/internal/observe"
 	"conclave/repl/lang"
@@ -33,7 +32,7 @@ func drawTimelines(
 	isDrawn := map[string]bool{}
 	collect := func() {
 		c := runner.Sessions.Cluster()
-		names := sessionhook.Sessions.TxnNamer(runner.Sessions)
+		names := runner.Sessions.Tooling().TxnNamer()
 		for _, t := range txns.Read(c.Trace(0), c.History(), runner.Sessions.Owner, names).Overlapping() {
 			if text := t.Text(80); !isDrawn[text] {
 				isDrawn[text] = true

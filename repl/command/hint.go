@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -14,7 +13,7 @@ import (
 // prints the first hint on the placement of the script's keys, if there is one, to standard error.
 func hintedConfig(o *repl.Options) (config session.Config, printHint func()) {
 	var first string
-	config = sessionhook.Sessions.WithHintHandler(o.Config(), func(hint string) { first = cmp.Or(first, hint) })
+	config = o.Config().WithHintHandler(func(hint string) { first = cmp.Or(first, hint) })
 	return config, func() {
 		if first != "" {
 			fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(first))

@@ -14,7 +14,6 @@ import (
 	"github.com/charmbracelet/x/term"
 	"golang.org/x/text/encoding/charmap"
 
-	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/schedule/pasted"
 	"conclave/internal/text/phrase"
@@ -104,8 +103,8 @@ func readSchedules(stdin *os.File, text string, isStdin bool) (in scheduleInput,
 		if isStdin || syntaxErr != nil {
 			return in, err
 		}
-		stepsOf := lang.Internal(hooktype.Key{}).StepsWithBegins
-		isReordered := len(in.Schedules) == 1 && !slices.Equal(stepsOf(in.Schedules[0].Stmt.(lang.Schedule)), stepsOf(st))
+		isReordered := len(in.Schedules) == 1 &&
+			!slices.Equal(in.Schedules[0].Stmt.(lang.Schedule).StepsWithBegins(), st.StepsWithBegins())
 		if isReordered {
 			return in, nil
 		}

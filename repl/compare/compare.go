@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/verdict"
 	"conclave/repl/internal/compareconfig"
 	"conclave/repl/result"
@@ -39,7 +38,7 @@ func Scripts(
 		dropColumn(t, "waits")
 	}
 	var notes []string
-	handle := sessionhook.Sessions.LimitHandler(config)
+	handle := config.LimitHandler()
 	if handle == nil {
 		handle = func(limit verdict.Limit) { notes = append(notes, verdict.Line(limit)) }
 	}

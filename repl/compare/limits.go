@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/verdict"
 	"conclave/repl/internal/compareconfig"
 	"conclave/repl/internal/trait"
@@ -108,7 +107,7 @@ func replicaLimits(runs []*run, given int) []verdict.Limit {
 
 // collectPending records the scheduled statements that the current cluster will never run.
 func (r *run) collectPending() {
-	if pending := sessionhook.Sessions.PendingTimers(r.sessions); len(pending) > 0 {
+	if pending := r.sessions.Tooling().PendingTimers(); len(pending) > 0 {
 		r.limits = append(r.limits, verdict.PendingStatement{
 			Statement: pending[0].Statement, Due: pending[0].Time, NumMore: len(pending) - 1,
 		})
@@ -172,7 +171,7 @@ func (r *run) dropExpectedFailures() {
 	}
 	isUnmatched := map[key]bool{}
 	for _, f := range slices.Concat(r.sessions.Failures(), r.sessions.Pending()) {
-		name, statement := sessionhook.Sessions.FailedStatement(f)
+		name, statement := f.FailedStatement()
 		isUnmatched[key{location{f.File, f.Line, name, statement}, f.Code}] = true
 	}
 	r.failures = slices.DeleteFunc(r.failures, func(f failure) bool {

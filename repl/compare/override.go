@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/compareconfig"
 	"conclave/repl/internal/extension"
@@ -96,7 +95,7 @@ func (t *settingTracker) onResult(s *session.Sessions, res *session.Result) {
 // belongs to that transaction, or has ended the previous one.
 func (t *settingTracker) followOpenTxn(s *session.Sessions, res *session.Result) (isOfOpenTxn bool) {
 	before := t.open[res.Session]
-	id, value := sessionhook.Sessions.TxnSetting(s, res.Session, t.name)
+	id, value := s.Tooling().TxnSetting(res.Session, t.name)
 	if before.id != 0 && before.id != id {
 		t.use(before.assignment)
 	}

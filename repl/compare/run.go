@@ -9,10 +9,8 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/internal/verdict"
 	"conclave/internal/verdict/checklimit"
@@ -92,7 +90,7 @@ func runScript(name string, script Script, config session.Config, stop func() bo
 		r.blocked += int64(len(c.Waits))
 	}
 	if r.excluded == "" {
-		sessionhook.Sessions.ReportHint(r.sessions, config)
+		r.sessions.Tooling().ReportHint(config)
 	}
 	r.dropExpectedFailures()
 	for _, placed := range r.scriptLimits.Limits() {
@@ -197,7 +195,7 @@ func (r *run) collectStats() {
 		return
 	}
 	r.limits = append(r.limits, checklimit.Of(c)...)
-	search := enginehook.Engine.Search(c, r.level)
+	search := c.Tooling().Search(r.level)
 	r.limits = append(r.limits, checklimit.OfSearch(search)...)
 	for _, anomaly := range search.Anomalies {
 		if !slices.Contains(r.anomalies, anomaly.Name) {

@@ -6,7 +6,9 @@ import (
 	"testing"
 
 	"conclave/engine"
+	"conclave/engine/view"
 	"conclave/internal/draw/svg"
+	"conclave/internal/text/phrase"
 )
 
 // Overlaps returns the pairs of texts in the SVG that overlap each other or the edge.
@@ -94,11 +96,10 @@ func TestLabels(t *testing.T) {
 	}{
 		{"VOTE", facts{Status: "yes"}, "YES", Good},
 		{"VOTE", facts{Status: "no", Why: "newer version"}, "NO: newer version", Bad},
-		{"INQUIRE", facts{}, "T4?", Doubt},
+		{"INQUIRE", facts{}, "outcome of T4?", Doubt},
 		{"OUTCOME", facts{Status: "committed", TS: 7}, "committed @7", Good},
-		{"WAITING", facts{Key: "a T1 key", Who: "T9 T2", Status: "in doubt"}, "WAITING, T9, T2 in doubt",
-			Doubt},
-		{"WAITING", facts{Key: "bob", Who: "T1 T2"}, "WAITING for T1, T2", Doubt},
+		{"WAITING", facts{Key: "a T1 key", Status: "in doubt"}, "WAITING, T9, T2 in doubt", Doubt},
+		{"WAITING", facts{Key: "bob"}, "WAITING for T9, T2", Doubt},
 		{"ENDED", facts{Status: "aborted", Why: "newer version"}, "aborted: newer version", Bad},
 		{"PREPARE", facts{Text: "bob\njoe"}, `PREPARE bob\njoe`, Plain},
 		{"ACK", facts{}, "ACK", Plain},
@@ -107,7 +108,10 @@ func TestLabels(t *testing.T) {
 		{"ELECT", facts{Who: "r1", Count: 2}, "RequestVote r1 t2", Doubt},
 		{"BALLOT", facts{Who: "r1", Status: "no"}, "RequestVoteReply r1 no", Bad},
 	} {
-		labels, tone := MessageWords(4, test.typ, &test.facts)
+		v := engine.TraceView{Txn: 4, Word: test.typ, Says: test.facts}
+		v.Payload.Group = test.facts.Who
+		v.Payload.Holders = view.ListOf[uint64](9, 2)
+		labels, tone := MessageLabels(&v, phrase.Txn)
 		if labels[0] != test.want || tone != test.tone {
 			t.Errorf("%s %+v: %s in tone %v, want %s", test.typ, test.facts, labels[0], tone, test.want)
 		}

@@ -47,7 +47,7 @@ func (e *explanation) adviseByPlan(t *txntrace.Txn, a advice, plan repair.Plan) 
 		e.explainElections(a.ranges)
 	}
 	statements := plan.Statements()
-	_, isAtBreakpoint := e.pausedAt()
+	_, isAtBreakpoint := e.Cluster.PausedAt()
 	// Only HEAL and RECOVER make the nodes ask again at once.
 	isIdle := a.requests == nil && !plan.NeedsHeal() && !plan.Has(repair.Down)
 	if isAtBreakpoint {

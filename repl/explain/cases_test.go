@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/engineapi/enginehook"
 	"conclave/repl/golden"
 	"conclave/repl/session"
 )
@@ -72,7 +71,7 @@ func TestCostDoesNotDependOnTheRun(t *testing.T) {
 		r := newRun(t, 100_000)
 		puts := strings.Repeat("PUT joe 1; ", others)
 		r.exec(puts + "a: BEGIN; PUT ann 1; PUT zoe 1; main: " + puts + "a: COMMIT; main: " + puts)
-		return len(enginehook.Engine.TxnEvents(r.s.Cluster(), uint64(others+1)))
+		return len(r.s.Cluster().Tooling().TxnEvents(uint64(others + 1)))
 	}
 	if short, long := eventsRead(2), eventsRead(100); short != long || short == 0 {
 		t.Errorf("it reads %d events in a short run, and %d in a long one", short, long)

@@ -36,7 +36,7 @@ func (e *explanation) addTimeAxes(txn uint64) {
 		e.addAxis(timeaxis.Of(interval.TraceView), timeaxis.Sentences(interval.TraceView))
 	}
 	if wait := t.LastOfKind(txntrace.Now, engine.TraceCommitWait); wait != nil {
-		progress, _ := e.commitProgress(txn)
+		progress, _ := e.Cluster.CommitProgress(txn)
 		draw, word := timeaxis.OfInterruptedWait, timeaxis.SentencesOfInterruptedWait
 		if t.HasEndedCommitWait(wait) {
 			draw, word = timeaxis.OfEndedWait, timeaxis.SentencesOfEndedWait

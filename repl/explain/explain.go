@@ -18,12 +18,10 @@ import (
 	"conclave/repl/lang"
 )
 
-// Cluster is the read-only part of *engine.Cluster that explanations use. It lists some methods
-// under their deprecated names: Held is PausedAt, Doubts is InDoubt, PreparedAs is PreparedByID,
-// and Course is CommitProgress.
+// Cluster is the read-only part of *engine.Cluster that explanations use.
 type Cluster interface {
 	Auto() bool
-	Held() (engine.BreakpointView, bool)
+	PausedAt() (engine.BreakpointView, bool)
 	Now() int64
 	LiveNodes() []string
 	Replicas() int
@@ -32,10 +30,10 @@ type Cluster interface {
 	Messages() []engine.MessageView
 	Waits() []engine.WaitView
 	LockViews(node string) ([]engine.LockView, error)
-	Doubts() []engine.InDoubtView
-	PreparedAs(txn uint64) (engine.PreparedView, bool)
+	InDoubt() []engine.InDoubtView
+	PreparedByID(txn uint64) (engine.PreparedView, bool)
 	TxnViews() []engine.TxnView
-	Course(txn uint64) (engine.CommitProgressView, bool)
+	CommitProgress(txn uint64) (engine.CommitProgressView, bool)
 	Status(txn uint64) (engine.StatusView, error)
 	Trace(n int) []engine.TraceView
 	TraceTotal() uint64
@@ -68,23 +66,23 @@ type World struct {
 
 // SetNeedOfError notes in w what a retry of the failed statement of a transaction needs. The trace shows only
 // how far that statement has got.
-func (hooks) SetNeedOfError(w *World, txn uint64, need repair.Need) {
+func (w *World) SetNeedOfError(txn uint64, need repair.Need) {
 	w.failedTxn = txn
 	w.needOfError = need
 }
 
 // MarkWithoutError notes in w that no statement of an open transaction has failed, whatever the engine has replied.
-func (hooks) MarkWithoutError(w *World, txn uint64) { w.txnWithoutError = txn }
+func (w *World) MarkWithoutError(txn uint64) { w.txnWithoutError = txn }
 
 // SetRuleSettings notes in w the settings on which the rules of waits and clocks depend.
-func (hooks) SetRuleSettings(w *World, policy engine.DeadlockPolicy, maxOffset time.Duration, isPostgres map[string]bool) {
+func (w *World) SetRuleSettings(policy engine.DeadlockPolicy, maxOffset time.Duration, isPostgres map[string]bool) {
 	w.policy = policy
 	w.maxOffset = maxOffset
 	w.isPostgres = isPostgres
 }
 
 // MarkPlaybackPaused notes in w that the dashboard, and not the user, has switched AUTO off.
-func (hooks) MarkPlaybackPaused(w *World) { w.isPlaybackPaused = true }
+func (w *World) MarkPlaybackPaused() { w.isPlaybackPaused = true }
 
 // Client is a client session.
 type Client struct {
@@ -106,9 +104,10 @@ type Statement struct {
 }
 
 // Wait describes in a few words what a statement waits for, as in "for bob: T3 holds it".
-func Wait(on engine.Wait) string { return describeWait(on, nil) }
+func Wait(on engine.Wait) string { return WaitNamed(on, nil) }
 
-func describeWait(on engine.Wait, names txnname.Namer) string {
+// WaitNamed is like Wait, with the given names for transactions.
+func WaitNamed(on engine.Wait, names txnname.Namer) string {
 	key := keyfit.Alone(lang.Quote(on.Key))
 	switch {
 	case on.Reason == view.WaitStep:
@@ -280,13 +279,13 @@ func (e *explanation) whyUnreachable(node string) string {
 
 // isPaused reports whether events happen only by STEP and RUN.
 func (e *explanation) isPaused() bool {
-	_, held := e.pausedAt()
+	_, held := e.Cluster.PausedAt()
 	return held || !e.Cluster.Auto()
 }
 
 // suggestNext says which statement makes the cluster progress.
 func (e *explanation) suggestNext() {
-	_, held := e.pausedAt()
+	_, held := e.Cluster.PausedAt()
 	switch {
 	case held:
 		e.addf("The cluster is paused at a BREAK: STEP runs the next event, RUN continues.")

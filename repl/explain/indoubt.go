@@ -6,7 +6,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol"
 	"conclave/internal/protocol/repair"
@@ -20,7 +19,7 @@ import (
 // findInDoubt returns the view of a transaction that is in doubt on a node, or nil. An empty node
 // matches any.
 func (e *explanation) findInDoubt(txn uint64, node string) *engine.InDoubtView {
-	return findView(e.inDoubtViews(), func(d engine.InDoubtView) bool {
+	return findView(e.Cluster.InDoubt(), func(d engine.InDoubtView) bool {
 		return d.Txn == txn && (node == "" || d.Node == node)
 	})
 }
@@ -97,7 +96,7 @@ func (e *explanation) suggestForCoordinator(t *txntrace.Txn, d *engine.InDoubtVi
 // knows them.
 func (e *explanation) informants(txn uint64, node string) []repair.Informant {
 	if c, isEngine := e.Cluster.(*engine.Cluster); isEngine {
-		return enginehook.Engine.Informants(c, node, txn)
+		return c.Tooling().Informants(node, txn)
 	}
 	return nil
 }
@@ -161,7 +160,7 @@ func (e *explanation) describeVerdict(t *txntrace.Txn, d *engine.InDoubtView) st
 
 // nodesInDoubt returns the running nodes on which a transaction is in doubt.
 func (e *explanation) nodesInDoubt(txn uint64) (nodes []string) {
-	for _, d := range e.inDoubtViews() {
+	for _, d := range e.Cluster.InDoubt() {
 		if d.Txn == txn && !slices.Contains(nodes, d.Node) {
 			nodes = append(nodes, d.Node)
 		}
@@ -171,7 +170,7 @@ func (e *explanation) nodesInDoubt(txn uint64) (nodes []string) {
 
 // explainUndecided explains a prepared transaction whose coordinator is up and has not decided.
 func (e *explanation) explainUndecided(d *engine.InDoubtView) {
-	progress, _ := e.commitProgress(d.Txn) // the coordinator's state; zero if it has none
+	progress, _ := e.Cluster.CommitProgress(d.Txn) // the coordinator's state; zero if it has none
 	switch {
 	case progress.Phase == view.PhasePrecommitting:
 		e.addf("The coordinator %s of %s %s.", d.Coordinator, e.name(d.Txn), describePrecommit(&progress))

@@ -10,7 +10,7 @@ import (
 // explainPreparedByName applies to a transaction of PREPARE name, which only a client can decide.
 // If so, it adds the sentences of WHY for it and returns true.
 func (e *explanation) explainPreparedByName(txn uint64) bool {
-	p, is := e.preparedByID(txn)
+	p, is := e.Cluster.PreparedByID(txn)
 	d := e.findInDoubt(txn, "")
 	if !is || (d != nil && d.Verdict == view.DecisionCommit) {
 		return false

@@ -7,7 +7,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/explain/why"
 	"conclave/internal/sessionapi/waitfor"
 	"conclave/internal/text/phrase"
@@ -193,7 +192,7 @@ func isPlainRead(wait *engine.WaitView) bool {
 // isOlder compares the ages of two transactions. A retry has the age of its first attempt (rule L17).
 func (e *explanation) isOlder(txn, other uint64) bool {
 	if c, isEngine := e.Cluster.(*engine.Cluster); isEngine {
-		return enginehook.Engine.IsOlder(c, txn, other)
+		return c.Tooling().IsOlder(txn, other)
 	}
 	return txn < other
 }

@@ -5,7 +5,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol/repair"
 	"conclave/internal/text/phrase"
@@ -14,7 +13,7 @@ import (
 // plan returns the present obstacles to a need.
 func (e *explanation) plan(need repair.Need) repair.Plan {
 	if c, isEngine := e.Cluster.(*engine.Cluster); isEngine {
-		return enginehook.Engine.PlanRepair(c, need)
+		return c.Tooling().PlanRepair(need)
 	}
 	return repair.PlanFor(viewedCluster{e}, need)
 }

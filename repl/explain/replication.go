@@ -18,7 +18,7 @@ import (
 // explainRanges explains why the ranges that a transaction waits for cannot reply, and reports
 // whether it found a reason. If txn is 0 it covers all ranges.
 func (e *explanation) explainRanges(txn uint64) (explained bool) {
-	progress, _ := e.commitProgress(txn)
+	progress, _ := e.Cluster.CommitProgress(txn)
 	for _, g := range e.Cluster.Groups() {
 		if txn == 0 || slices.Contains(progress.Ranges, g.Range) {
 			explained = e.explainRange(&g, progress.Node) || explained

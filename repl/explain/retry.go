@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
 )
@@ -18,7 +17,7 @@ func (e *explanation) firstAttemptOf(txn uint64) *txntrace.Txn {
 	if !isEngine {
 		return nil
 	}
-	first := enginehook.Engine.FirstAttempt(c, txn)
+	first := c.Tooling().FirstAttempt(txn)
 	if first == 0 || !e.modelOf(first).HasBegun || e.modelOf(first).Ending.State != txntrace.Aborted {
 		return nil
 	}

@@ -29,14 +29,14 @@ func (w *World) ExplainStatement(c Client) Explanation {
 		who += " (" + e.name(c.On.Txn) + ")"
 	}
 	wait := e.findWait(c.On.Txn)
-	_, isPaused := w.pausedAt()
+	_, isPaused := w.Cluster.PausedAt()
 	waitsForStep := c.On.For.Reason == view.WaitStep || c.On.For.Reason == view.WaitBreakpoint
 	isHolderStuck := wait != nil && !e.Cluster.Reaches(wait.Node, wait.Holders[0].Coordinator)
 	switch {
 	case waitsForStep && !isHolderStuck, wait == nil && isPaused:
 		e.explainPaused(who, c.On.Txn)
 	case wait == nil: // the request is in no queue
-		e.addf("%s waits %s.", who, describeWait(c.On.For, e.namer()))
+		e.addf("%s waits %s.", who, WaitNamed(c.On.For, e.namer()))
 		e.addf("Its request or the reply is in flight or was lost; the request is resent every %s (inquiry).",
 			e.Inquiry)
 		e.explainRanges(c.On.Txn)
@@ -172,7 +172,7 @@ func (e *explanation) explainHolderOpen(wait *engine.WaitView) {
 	switch {
 	case c.On != nil && c.On.Txn == txn:
 		e.addf("%s is running %s of %s, which waits %s.", name, c.On.Text, phrase.Session(c.Name),
-			describeWait(c.On.For, e.namer()))
+			WaitNamed(c.On.For, e.namer()))
 	case c.Txn == txn:
 		t := e.modelOf(txn)
 		grant := t.Last(txntrace.Now, func(v *txntrace.Event) bool { return v.EventKind() == engine.TraceGrant && v.Key() == wait.Key })
@@ -195,7 +195,7 @@ func (e *explanation) explainHolderOpen(wait *engine.WaitView) {
 
 // explainPaused explains a statement that waits only for STEP or RUN.
 func (e *explanation) explainPaused(who string, txn uint64) {
-	at, paused := e.pausedAt()
+	at, paused := e.Cluster.PausedAt()
 	switch {
 	case paused && at.Now && at.Txn != 0: // Now is false once STEP has moved past the breakpoint
 		e.addf("%s waits because the cluster is paused at a BREAK: %s is at %s of %s.", who, at.Node,
@@ -247,7 +247,7 @@ var phaseTemplates = map[string]string{
 
 // explainCommitPhase says how far a COMMIT has progressed, if a running node coordinates it.
 func (e *explanation) explainCommitPhase(txn uint64) {
-	progress, _ := e.commitProgress(txn)
+	progress, _ := e.Cluster.CommitProgress(txn)
 	switch {
 	case progress.Phase == view.PhaseVoting && len(progress.Missing) == 0:
 		e.addf("Coordinator %s has all votes and has not decided yet.", progress.Node)

@@ -58,7 +58,7 @@ func (w *World) ExplainTransaction(txn uint64) Explanation {
 
 // suggestRemedy says what would end an unfinished transaction. The most specific state comes first.
 func (e *explanation) suggestRemedy(txn uint64) {
-	progress, _ := e.commitProgress(txn) // zero if no running node coordinates it
+	progress, _ := e.Cluster.CommitProgress(txn) // zero if no running node coordinates it
 	doubt := e.findInDoubt(txn, "")
 	row := e.txnView(txn)
 	a := e.account

@@ -12,7 +12,6 @@ import (
 
 	"conclave/internal/osfile/signals"
 	"conclave/internal/osfile/userfile"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/internal/text/progress"
 	"conclave/repl"
@@ -213,7 +212,7 @@ func Statement(
 		return e
 	}
 	e.Text, e.Wrong = r.Text(), r.Wrong
-	if handle := sessionhook.Sessions.LimitHandler(config); handle != nil {
+	if handle := config.LimitHandler(); handle != nil {
 		e.Text = r.textWithoutLimits()
 		for _, limit := range r.verdictLimits {
 			handle(limit)

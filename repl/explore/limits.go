@@ -3,7 +3,6 @@ package explore
 import (
 	"slices"
 
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/verdict"
 	"conclave/internal/verdict/checklimit"
@@ -41,7 +40,7 @@ func (run *runner) checkLimits() []verdict.Limit {
 	}
 	limits := append(checklimit.Of(run.cluster), checklimit.ViolatedInvariants(run.cluster)...)
 	for _, check := range run.program.checks {
-		search := enginehook.Engine.Search(run.cluster, session.LevelOf(check))
+		search := run.cluster.Tooling().Search(session.LevelOf(check))
 		limits = append(limits, checklimit.OfSearch(search)...)
 	}
 	return limits

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -16,11 +16,11 @@ import (
 
 // reductions returns the engine's reductions for the program, which are off unless it is plain.
 // mayAllCrash says whether the search can have all nodes down at once.
-func (p *Program) reductions(mayAllCrash bool) enginehook.Reductions {
+func (p *Program) reductions(mayAllCrash bool) hooktype.Reductions {
 	if !p.isReducible() || p.stopOnError || p.contains(func(st lang.Stmt) bool { return !isPlain(st) }) {
-		return enginehook.Reductions{}
+		return hooktype.Reductions{}
 	}
-	r := enginehook.Reductions{On: true, SkipProbes: true, OneWriter: !mayAllCrash && p.hasOneWriter()}
+	r := hooktype.Reductions{On: true, SkipProbes: true, OneWriter: !mayAllCrash && p.hasOneWriter()}
 	// A CHECK may demand more than a transaction's own level, and then any read can be on a cycle.
 	namesLevel := func(check lang.Check) bool { return session.LevelOf(check) != engine.CheckOwn }
 	r.ForgetReads = !slices.ContainsFunc(p.checks, namesLevel) && !p.contains(selectsSerializable)
@@ -86,7 +86,7 @@ func (run *runner) setCrashTarget(node uint8) {
 	if r := run.reductions; r.On {
 		r.AnyMayCrash, r.Victim = run.limits.crashes-run.used.crashes > 1, node
 		r.Reliable = !run.isLossy()
-		enginehook.Engine.Reduce(run.cluster.Explorer(), r)
+		run.cluster.Explorer().Reduce(r)
 	}
 }
 
@@ -102,7 +102,7 @@ func (run *runner) findFailing() (tr transition, found bool) {
 	for i := range run.threads {
 		t := &run.threads[i]
 		if t.open && !t.busy && run.canRunNext(i) &&
-			enginehook.Engine.HasFailed(run.cluster.Explorer(), run.txnOf(i)) {
+			run.cluster.Explorer().HasFailed(run.txnOf(i)) {
 			return transition{kind: runStatement, thread: uint8(i)}, true
 		}
 	}

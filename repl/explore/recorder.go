@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"conclave/repl/lang"
+	"conclave/repl/result"
 	"conclave/repl/session"
 )
 
@@ -81,7 +82,7 @@ func expectationsOf(r *session.Result) []string {
 	rows := r.Rows.Rows
 	list := []string{fmt.Sprintf("EXPECT ROWS %d", len(rows))}
 	for i := range min(len(rows), maxRows) {
-		oneRow := session.Result{Rows: &session.Table{Columns: r.Rows.Columns, Rows: rows[i : i+1]}}
+		oneRow := session.Result{Rows: &result.Table{Columns: r.Rows.Columns, Rows: rows[i : i+1]}}
 		line := oneRow.Expectation("EXPECT")
 		// It may not hold if two columns have the same name.
 		stmts, _ := lang.ParseLine(line, 0)

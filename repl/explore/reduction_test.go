@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/testutil/testsize"
 )
 
@@ -40,7 +39,7 @@ func terminalStates(
 	set = map[string]int{}
 	neverCrashes := func(string) bool { return false }
 	var hasher engine.Fingerprinter
-	enginehook.Engine.SetExact(&hasher, true)
+	hasher.SetExact(true)
 	s.onTerminal = func(run *runner, e terminal) {
 		var results []string
 		var txns []uint64

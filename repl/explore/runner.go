@@ -10,9 +10,8 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/verdict"
 	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
@@ -38,10 +37,10 @@ type runner struct {
 
 // runOptions is what all runners of a search have in common.
 type runOptions struct {
-	limits     faultCounts           // the fault budget of a whole path
-	expect     bool                  // expectations are checked
-	reduce     bool                  // with partial-order reduction, crashTarget is chosen first
-	reductions enginehook.Reductions // the further reductions of a plain program (plain.go)
+	limits     faultCounts         // the fault budget of a whole path
+	expect     bool                // expectations are checked
+	reduce     bool                // with partial-order reduction, crashTarget is chosen first
+	reductions hooktype.Reductions // the further reductions of a plain program (plain.go)
 }
 
 // stepInfo is what a runner observed during its last transition. It is not part of the state.
@@ -121,7 +120,7 @@ func (p *Program) start(o runOptions) (*runner, error) {
 			}
 		}
 	}
-	sessionhook.Sessions.FreezeDeadlines(s)
+	s.Tooling().FreezeDeadlines()
 	run.cluster = s.Cluster()
 	run.cluster.SetAuto(false)
 	run.cluster.Explorer().TrackReadOnly()

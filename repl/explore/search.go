@@ -47,7 +47,7 @@ func (f *faultCounts) count(tr transition) {
 type state struct {
 	parent     int32
 	unfinished int32 // unfinished children, plus one until this state is expanded
-	omitted    int32 // see enginehook.Engine.Omitted
+	omitted    int32 // see Fingerprinter.Omitted
 	by         transition
 	then       span // the independent transitions taken after by, in search.independent
 }

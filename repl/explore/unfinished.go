@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/verdict"
 	"conclave/repl/lang"
 )
@@ -67,7 +66,7 @@ func (run *runner) unfinished() (u unfinished) {
 	}
 	for i, t := range run.program.threads {
 		isDone := run.threads[i].next == len(t.stmts)
-		if isDone && sessionhook.Sessions.CanCommitWrites(run.sessions, t.session) {
+		if isDone && run.sessions.Tooling().CanCommitWrites(t.session) {
 			u.txns = append(u.txns, verdict.UnendedTxn{Session: t.session})
 		}
 	}

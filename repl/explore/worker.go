@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/repl/rewind"
 )
 
@@ -45,7 +44,7 @@ type successor struct {
 	failed      bool         // the violation is not a property of the fingerprint
 	then        []transition // the independent transitions taken after by
 	answers     []newAnswer  // the results that the search has not recorded yet
-	omitted     int32        // see enginehook.Engine.Omitted
+	omitted     int32        // see Fingerprinter.Omitted
 	needsProbes bool         // see search.needsProbes
 	violation   string
 	next        *expansion // its own expansion, if made by lookahead
@@ -53,7 +52,7 @@ type successor struct {
 
 func (s *search) newWorker() *worker {
 	w := &worker{search: s, runner: s.replay(nil), savepoints: []savepoint{{state: -1}}}
-	enginehook.Engine.SetExact(&w.fingerprints, s.exact)
+	w.fingerprints.SetExact(s.exact)
 	w.runner.disableJournal()
 	w.tape = rewind.New(w.runner, w.runner.program, w.runner.stepInfo)
 	return w
@@ -273,7 +272,7 @@ func (x *expander) recordSuccessor(by transition) {
 	succ := successor{by: by}
 	succ.then, succ.needsProbes = w.applyIndependent()
 	succ.fingerprint = w.fingerprints.Of(run.cluster, run.clientState(), run.canStillCrash)
-	succ.omitted = int32(enginehook.Engine.Omitted(&w.fingerprints))
+	succ.omitted = int32(w.fingerprints.Omitted())
 	succ.answers = x.answers.missing(run)
 	next := rank{x.rank.depth + 1, x.rank.from}
 	if _, known := x.seen[succ.fingerprint]; !known && x.claims.claim(succ.fingerprint, next) {
@@ -337,7 +336,7 @@ func (x *expander) mayCrash(node string) bool {
 // stops early at a wrong result, and in a state that needs the deadlock probes.
 func (w *worker) applyIndependent() (applied []transition, needsProbes bool) {
 	for w.reduce && w.runner.wrongResult() == "" {
-		if w.reductions.SkipProbes && enginehook.Engine.NeedsProbes(w.runner.cluster.Explorer()) {
+		if w.reductions.SkipProbes && w.runner.cluster.Explorer().NeedsProbes() {
 			return applied, true
 		}
 		tr, found := w.findIndependent(w.runner)

@@ -7,7 +7,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -53,7 +52,7 @@ func (sim *simulation) heal() {
 			sim.exec(fmt.Sprintf(effectLine, node, 0))
 		}
 		sim.exec("DISK " + node + " OK")
-		if enginehook.Engine.HasNoVote(sim.Cluster(), node) {
+		if sim.Cluster().Tooling().HasNoVote(node) {
 			sim.exec("VOTE " + node + " YES")
 		}
 		for _, lsn := range slices.Clone(sim.flips[node]) {
@@ -163,7 +162,7 @@ func (sim *simulation) checkLeftovers() {
 	if sim.failed() {
 		return
 	}
-	if leftovers := enginehook.Engine.Leftovers(sim.Cluster()); len(leftovers) > 0 {
+	if leftovers := sim.Cluster().Tooling().Leftovers(); len(leftovers) > 0 {
 		sim.fail("gc", "%s", leftovers[0])
 	}
 }

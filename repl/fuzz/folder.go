@@ -6,7 +6,6 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/osfile/livecopy"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/session"
 )
 
@@ -63,7 +62,7 @@ func (sim *simulation) removeFolder() {
 		return
 	}
 	if !sim.engineFailed {
-		_ = sessionhook.Sessions.CloseDir(sim.sessions) // the folder is discarded
+		_ = sim.sessions.Tooling().CloseDir() // the folder is discarded
 	}
 	_ = os.RemoveAll(sim.tempDir)
 }

@@ -5,8 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
-	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -24,7 +23,7 @@ type scenario struct {
 	// scenario. It runs in addition, once per round.
 	isExtra bool
 	// tuning applies to the clusters of its runs. Only tests set it.
-	tuning enginehook.Tuning
+	tuning hooktype.Tuning
 
 	// generate executes the whole run of a seed, in place of the plan and its generator.
 	generate func(sim *simulation, seed uint64)
@@ -194,5 +193,5 @@ func (s *scenario) simulate(seed uint64) *simulation {
 // newSimulation returns an empty simulation that includes the scenario's checkers.
 func (s *scenario) newSimulation() *simulation {
 	config := session.Config{Policy: session.Prompt, Trace: traceKept}
-	return s.newSimulationWith(sessionhook.Sessions.WithTuning(config, s.tuning))
+	return s.newSimulationWith(config.WithTuning(s.tuning))
 }

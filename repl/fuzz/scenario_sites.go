@@ -8,7 +8,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -84,7 +83,7 @@ func newSitesChecker() checker {
 				armed++
 			}
 		case lang.Begin:
-			hasSites := enginehook.Engine.SiteKeys(sim.Cluster()) != nil // the shrinker may drop them
+			hasSites := sim.Cluster().Tooling().SiteKeys() != nil // the shrinker may drop them
 			if !hasSites || r.Begun == nil || st.Retry || !strings.HasPrefix(r.Session, "T") {
 				return
 			}

@@ -7,7 +7,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -223,7 +222,7 @@ func finishTopology(sim *simulation) {
 	}
 	var replicas []int
 	for _, n := range sim.Cluster().NodeViews() {
-		if slices.Contains(enginehook.Engine.DataNodes(sim.Cluster()), n.Node) {
+		if slices.Contains(sim.Cluster().Tooling().DataNodes(), n.Node) {
 			replicas = append(replicas, n.Ranges)
 		}
 	}

@@ -20,7 +20,6 @@ import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/explain/sequence"
 	"conclave/internal/explain/txntrace"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
@@ -168,7 +167,7 @@ func (w *recorder) transactions() (byID map[uint64]*transaction) {
 func (w *recorder) drawAll() {
 	w.beforeStatement()
 	trace, first := w.cluster.Trace(0), len(w.pages)
-	names := sessionhook.Sessions.TxnNamer(w.sess)
+	names := w.sess.Tooling().TxnNamer()
 	byID, anomalies := w.transactions(), describeAnomalies(w.cluster, names)
 	index := txntrace.NewIndex(trace)
 	for _, id := range slices.Sorted(maps.Keys(byID)) {

@@ -8,7 +8,6 @@ import (
 	"strconv"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
@@ -19,7 +18,7 @@ import (
 // AppendEDN appends a history in Elle's format. It also returns warnings about the operations that
 // Elle cannot interpret exactly.
 func AppendEDN(dst []byte, h *engine.History) (edn []byte, warnings []string) {
-	h = enginehook.Engine.UsedReads(h)
+	h = engine.UsedReads(h)
 	w := &ednWriter{
 		dst: dst, keys: keysOf(h), numbers: map[version]int{}, deletions: map[string][]deletion{},
 	}

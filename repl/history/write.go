@@ -5,14 +5,13 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
 
 // Append appends a history in the JSON format, one object per line.
 func Append(dst []byte, h *engine.History) []byte {
-	h = enginehook.Engine.UsedReads(h)
+	h = engine.UsedReads(h)
 	o := object{dst}
 	if h.Partial {
 		o.begin().flag("partial", true).end()

@@ -6,20 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/sql/parse"
 	"conclave/repl/internal/trait"
 )
 
-// hooks has the operations that only conclave's own packages use.
-type hooks struct{}
-
-// Internal returns those operations. They may change in any release.
-func Internal(hooktype.Key) hooks { return hooks{} }
-
 // EndBefore returns the statements that p holds if they end in a tentative statement that line does not continue, and
 // otherwise nil. A caller that runs each line as a unit runs these first, and then passes line to p.
-func (hooks) EndBefore(p *Parser, line string) (stmts []Statement) {
+func (p *Parser) EndBefore(line string) (stmts []Statement) {
 	if p.endsBefore(line) {
 		stmts, _ = p.endTentative(nil)
 	}
@@ -27,14 +20,14 @@ func (hooks) EndBefore(p *Parser, line string) (stmts []Statement) {
 }
 
 // IsTxnUncertain reports whether the Txn of e may be a part of the data, or the name of a session.
-func (hooks) IsTxnUncertain(e *Error) bool { return e.isTxnUncertain }
+func (e *Error) IsTxnUncertain() bool { return e.isTxnUncertain }
 
 // SetInPaste says whether the next line belongs to a paste of several. It then waits for more lines as in a file.
-func (hooks) SetInPaste(p *Parser, isInPaste bool) { p.isInPaste = isInPaste }
+func (p *Parser) SetInPaste(isInPaste bool) { p.isInPaste = isInPaste }
 
 // EndUnlessContinued returns the statements that p holds if they must not wait for the user to type, and otherwise
 // nil. They may wait for next, a line that has already been pasted, unless it is "".
-func (hooks) EndUnlessContinued(p *Parser, next string) (stmts []Statement) {
+func (p *Parser) EndUnlessContinued(next string) (stmts []Statement) {
 	h := p.pending
 	switch {
 	case h == nil:
@@ -48,7 +41,7 @@ func (hooks) EndUnlessContinued(p *Parser, next string) (stmts []Statement) {
 
 // NextExpect returns the EXPECT in rest that compares the last result of session, or nil. current is the current
 // session before rest.
-func (hooks) NextExpect(session, current string, rest []Statement) *Expect {
+func NextExpect(session, current string, rest []Statement) *Expect {
 	for _, st := range rest {
 		isOwn := cmp.Or(st.Session, current) == session
 		switch node := st.Node.(type) {
@@ -68,7 +61,7 @@ func (hooks) NextExpect(session, current string, rest []Statement) *Expect {
 }
 
 // Clone returns a parser that parses the next lines as p would, and shares nothing with p that it could change.
-func (hooks) Clone(p *Parser) Parser {
+func (p *Parser) Clone() Parser {
 	c := *p
 	c.toks = nil
 	c.cursor = cursor{}
@@ -99,7 +92,7 @@ type parserStatus struct {
 }
 
 // StatusOf returns the status of p.
-func (hooks) StatusOf(p *Parser) parserStatus {
+func (p *Parser) StatusOf() parserStatus {
 	status := parserStatus{BodyEnd: p.bodyEnd, InTranscript: p.pasted}
 	if h := p.pending; h != nil {
 		status.HasUsage = h.tentative.hasUsage

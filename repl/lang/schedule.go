@@ -131,7 +131,7 @@ func ParseSteps(text string, at Pos) (steps []Action, err *Error) {
 // ParseSchedule is like ParseSteps, but also notes a final ellipsis.
 func ParseSchedule(text string, at Pos) (Schedule, *Error) {
 	parsed, err := notation.ParseSchedule(text)
-	st := hooks{}.NewSchedule(parsed)
+	st := NewSchedule(parsed)
 	st.IsPartial = notation.IsPartial(text)
 	return st, locateStepError(err, text, at)
 }
@@ -162,7 +162,7 @@ func (Schedule) read(c *cursor) Stmt {
 }
 
 func (s Schedule) write(w *writer) {
-	for _, step := range (hooks{}).StepsWithBegins(s) {
+	for _, step := range s.StepsWithBegins() {
 		w.emit(step.String())
 	}
 	if s.IsPartial {

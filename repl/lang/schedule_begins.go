@@ -11,7 +11,7 @@ type beginStep struct {
 }
 
 // NewSchedule returns the SCHEDULE of steps that package notation has resolved.
-func (hooks) NewSchedule(steps []play.Step) Schedule {
+func NewSchedule(steps []play.Step) Schedule {
 	var st Schedule
 	for _, step := range steps {
 		if step.Kind == play.Begin {
@@ -24,7 +24,7 @@ func (hooks) NewSchedule(steps []play.Step) Schedule {
 }
 
 // StepsWithBegins returns all steps of st in their written order. A begin step has the kind play.Begin.
-func (hooks) StepsWithBegins(st Schedule) (steps []Action) {
+func (st Schedule) StepsWithBegins() (steps []Action) {
 	numCopied := 0
 	for _, begin := range st.begins {
 		// A program may have shortened Steps.

@@ -10,7 +10,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/repl/internal/retry"
 )
 
@@ -98,7 +97,7 @@ func (c *client) Begin() error {
 		if c.breaker.isOpen(o.Node, c.run.now) {
 			continue
 		}
-		if txn := enginehook.Engine.TryBegin(c.run.cluster, o); txn != nil {
+		if txn := c.run.cluster.Tooling().TryBegin(o); txn != nil {
 			c.txn, c.firstTxn = txn, cmp.Or(c.firstTxn, txn.ID())
 			c.run.Begun++
 			return nil

@@ -74,9 +74,7 @@ type Result struct {
 	Auto    engine.CommitInfo // the commit of its transaction
 	Subject string            // the transaction that STATUS, DIAGRAM or WHY describes, such as "T4"
 	Became  *sql.Became       // the key operations that a SQL statement was translated to; else nil
-	// Deprecated: only Sessions.StreamSQL sets it.
-	Typed *sql.Answer // the typed result of a prepared statement
-	Cost  Cost        // the cost of a commit, including autocommit; zero if unknown
+	Cost    Cost              // the cost of a commit, including autocommit; zero if unknown
 	// Told is the summary: the sentences that say what the statement did. The first is printed next
 	// to the status, and the rest below.
 	Told  []string

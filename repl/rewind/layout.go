@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"unsafe"
 
-	"conclave/internal/engineapi/enginehook"
+	"conclave/engine"
 )
 
 const wordSize = unsafe.Sizeof(uintptr(0))
@@ -48,7 +48,7 @@ func (ls *layouts) add(lay *layout, t reflect.Type, offset uintptr) {
 	first := offset / wordSize
 	switch t.Kind() {
 	case reflect.Struct:
-		owner, pointee := enginehook.Engine.Pointee()
+		owner, pointee := engine.Pointee()
 		for i := range t.NumField() {
 			field := t.Field(i)
 			if field.Type.Kind() == reflect.UnsafePointer && t == reflect.TypeOf(owner).Elem() {

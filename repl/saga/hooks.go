@@ -1,52 +1,41 @@
 package saga
 
-import (
-	"time"
+import "time"
 
-	"conclave/internal/engineapi/hooktype"
-)
-
-// hooks has the operations that only conclave's own packages need.
-type hooks struct{}
-
-// Internal is for conclave's own packages: another module cannot name its argument. The methods of
-// its result may change in any release.
-func Internal(hooktype.Key) hooks { return hooks{} }
-
-// Take is like the function Take, for a client that observes deadlines. timeout is 0 for a SAGA
+// TakeWithDeadline is like Take, for a client that observes deadlines. timeout is 0 for a SAGA
 // without TIMEOUT.
-func (hooks) Take(env environment, resetter deadlineResetter, name, owner string, timeout time.Duration) *Call {
+func TakeWithDeadline(env environment, resetter deadlineResetter, name, owner string, timeout time.Duration) *Call {
 	return &Call{Handle: &Handle{Name: name, Owner: owner, env: env}, timeout: timeout, resetter: resetter}
 }
 
 // Expire returns the call that compensates a saga if its deadline has passed. isRepeat means that an
 // earlier such call did not find the record.
-func (hooks) Expire(env environment, name string, isRepeat bool) *Call {
+func Expire(env environment, name string, isRepeat bool) *Call {
 	return &Call{Handle: &Handle{Name: name, env: env}, phase: aborting, isExpiry: true, isRepeat: isRepeat}
 }
 
 // CheckSnapshot returns an error if a call without a client must read its record again later.
-func (hooks) CheckSnapshot(c *Call, value string) error { return c.checkSnapshot(value) }
+func (c *Call) CheckSnapshot(value string) error { return c.checkSnapshot(value) }
 
 // Owns reports whether r belongs to the client's turn.
-func (hooks) Owns(h *Handle, r Record) bool { return h.owns(r) }
+func (h *Handle) Owns(r Record) bool { return h.owns(r) }
 
 // IsFenced reports whether the client has had a turn, and r belongs to another.
-func (hooks) IsFenced(h *Handle, r Record) bool { return h.turn != noTurn && !h.owns(r) }
+func (h *Handle) IsFenced(r Record) bool { return h.turn != noTurn && !h.owns(r) }
 
 // IsUnanswered reports whether the call is a DO or SAGA END with an attempt whose outcome is unknown.
-func (hooks) IsUnanswered(c *Call) bool {
+func (c *Call) IsUnanswered() bool {
 	return c.isForward() && c.maybeCommitted && !c.mayHaveExpired
 }
 
 // Confirm tells such a call that the attempt has committed.
-func (hooks) Confirm(c *Call) { c.isConfirmed = true }
+func (c *Call) Confirm() { c.isConfirmed = true }
 
 // CheckExpiry returns an error if the client's saga has expired. The client then no longer holds it.
-func (hooks) CheckExpiry(h *Handle) error { return h.checkExpiry() }
+func (h *Handle) CheckExpiry() error { return h.checkExpiry() }
 
 // TimeLeft returns the time until the deadline of a DO or SAGA END, and whether it has one.
-func (hooks) TimeLeft(c *Call) (time.Duration, bool) {
+func (c *Call) TimeLeft() (time.Duration, bool) {
 	if !c.hasDeadline() || !c.isForward() {
 		return 0, false
 	}
@@ -54,10 +43,10 @@ func (hooks) TimeLeft(c *Call) (time.Duration, bool) {
 }
 
 // Pivot returns the number, from 1, of the first step that has no compensation, or 0.
-func (hooks) Pivot(r Record) int { return r.pivot() }
+func (r Record) Pivot() int { return r.pivot() }
 
 // IsUnrecordedCancel reports whether a client's call is to compensate its saga, but is not known to
 // have stored that in the record.
-func (hooks) IsUnrecordedCancel(c *Call) bool {
+func (c *Call) IsUnrecordedCancel() bool {
 	return c.phase == aborting && !c.isExpiry && !c.hasExpired
 }

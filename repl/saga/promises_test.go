@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -279,7 +278,7 @@ func (r *trialRun) inject(fault, lastClient string) {
 				r.stopped[c.Name] = true
 			}
 		}
-		if err := sessionhook.Sessions.CloseDir(r.Sessions); err != nil {
+		if err := r.Sessions.Tooling().CloseDir(); err != nil {
 			r.t.Fatal(err)
 		}
 		r.lines = append(r.lines, "# restart")

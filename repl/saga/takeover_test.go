@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/saga"
@@ -181,16 +180,15 @@ func (*manualClock) ScheduleExpiry(string, saga.Record)             {}
 
 // An attempt after the deadline writes the expiry. Its commit must not count as that of the statement.
 func TestUnansweredExpiryConfirmsNoStatement(t *testing.T) {
-	hooks := saga.Internal(hooktype.Key{})
 	record := saga.Record{State: saga.Open, Owner: "ann", Turn: 1, Timeout: time.Second, Deadline: time.Second}
 	for now, want := range map[time.Duration]bool{0: true, time.Minute: false} {
 		clock := new(manualClock)
-		begin := hooks.Take(clock, nil, "s", "ann", 0)
+		begin := saga.TakeWithDeadline(clock, nil, "s", "ann", 0)
 		play(t, begin, "read => open\ncommit => over")
 		clock.now = now
 		c := begin.End()
 		play(t, c, "read "+record.String()+" => PUT\nunknown")
-		if got := hooks.IsUnanswered(c); got != want {
+		if got := c.IsUnanswered(); got != want {
 			t.Errorf("at %v, a commit confirms the statement: %v", now, got)
 		}
 	}

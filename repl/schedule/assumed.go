@@ -13,7 +13,7 @@ import (
 
 // AssumedCommits returns, for each property whose verdict depends on commits that st does not
 // have, text such as "assumed commit c1".
-func (hooks) AssumedCommits(st lang.Schedule) map[string]string {
+func AssumedCommits(st lang.Schedule) map[string]string {
 	s := complete(st)
 	if s.isPartial || s.added == nil {
 		return nil

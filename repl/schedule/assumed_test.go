@@ -19,7 +19,7 @@ func TestAssumedCommitsAreNamed(t *testing.T) {
 		"w1(A) r2(A) ...":            {},
 	} {
 		st, _ := lang.ParseSchedule(text, lang.Pos{})
-		all := hooks{}.AssumedCommits(st)
+		all := AssumedCommits(st)
 		if got := [3]string{all["recoverable"], all["cascadeless"], all["strict"]}; got != want {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
@@ -61,7 +61,7 @@ func TestVerdictIsMarkedIfOtherEndsChangeIt(t *testing.T) {
 			}
 			steps = append(steps, step)
 		}
-		marks := hooks{}.AssumedCommits(lang.Schedule{Steps: steps})
+		marks := AssumedCommits(lang.Schedule{Steps: steps})
 		others := completions(steps, active)
 		for _, p := range properties[3:] {
 			holds := p.check(New(steps)).Holds

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 )
@@ -33,7 +32,7 @@ func New(steps []lang.Action) *Schedule { return Of(lang.Schedule{Steps: steps})
 func Of(st lang.Schedule) *Schedule {
 	s := complete(st)
 	s.graph = s.precedence()
-	s.withBegins = lang.Internal(hooktype.Key{}).StepsWithBegins(st)
+	s.withBegins = st.StepsWithBegins()
 	return s
 }
 

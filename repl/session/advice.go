@@ -5,7 +5,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol/repair"
 	"conclave/internal/sessionapi/txnname"
@@ -152,7 +151,7 @@ func widenRepair(cluster *engine.Cluster, r *Result) {
 	}
 	d.Need.Ranges = slices.Compact(ranges)
 	d.Need.IsTxn = true
-	d.Plan = enginehook.Engine.PlanRepair(cluster, d.Need)
+	d.Plan = cluster.Tooling().PlanRepair(d.Need)
 	// The rest of the advice assumes a repair.
 	if d.Plan.HasRepair() {
 		errs.ReplaceDiagnosis(r.Error, d)

@@ -21,7 +21,7 @@ type Timed = background.Timed
 func (s *Sessions) Fired() []Timed { return s.timers.Fired }
 
 // PendingCheck returns the first CHECK that AFTER has yet to run, or nil, and the place of that AFTER.
-func (hooks) PendingCheck(s *Sessions) (*Timed, Place) { return s.timers.PendingCheck() }
+func (t Tooling) PendingCheck() (*Timed, Place) { return t.sessions.timers.PendingCheck() }
 
 // handleAfter schedules a statement to run in a session after a delay of virtual time.
 func handleAfter(s *Sessions, call *callState, st lang.After) *Error {

@@ -19,20 +19,20 @@ import (
 
 // WithLimitHandler returns a configuration with which EXPLORE and COMPARE pass the limits of their
 // verdict to handle. Without a handler, the limits are part of their text.
-func (hooks) WithLimitHandler(config Config, handle func(verdict.Limit)) Config {
+func (config Config) WithLimitHandler(handle func(verdict.Limit)) Config {
 	config.handleLimit = handle
 	return config
 }
 
 // LimitHandler returns the function that was given to WithLimitHandler, or nil.
-func (hooks) LimitHandler(config Config) func(verdict.Limit) { return config.handleLimit }
+func (config Config) LimitHandler() func(verdict.Limit) { return config.handleLimit }
 
 // PendingTimers returns the statements that AFTER has scheduled and not yet run, sorted by time.
-func (hooks) PendingTimers(s *Sessions) []*Timed { return s.timers.Pending() }
+func (t Tooling) PendingTimers() []*Timed { return t.sessions.timers.Pending() }
 
 // configFor returns the configuration for a checker whose limits become warnings of call.
 func (an analyzer) configFor(call *stmt.Call) Config {
-	return hooks{}.WithLimitHandler(an.config, func(limit verdict.Limit) { call.Warn(warning.ForLimit(limit)) })
+	return an.config.WithLimitHandler(func(limit verdict.Limit) { call.Warn(warning.ForLimit(limit)) })
 }
 
 // chosenSettings returns the settings without the gc that a large data folder turns on by itself.

@@ -11,7 +11,6 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/anomalyname"
 	"conclave/internal/engineapi/errcode"
-	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/protocol/anomaly"
 	"conclave/internal/sessionapi/play"
@@ -44,7 +43,7 @@ func (an analyzer) schedule(call *stmt.Call, st lang.Schedule) *Error {
 		return errs.From(err)
 	}
 	verdicts := steps.Verdicts()
-	tabulateVerdicts(call, verdicts, schedule.Internal(hooktype.Key{}).AssumedCommits(st))
+	tabulateVerdicts(call, verdicts, schedule.AssumedCommits(st))
 	played := steps.Play(scheduleRunner{scratch}, describeConcurrencyControl(&an.settings))
 	twoPhase := steps.TwoPhase()
 	call.Result.TwoPhase = &twoPhase

@@ -5,7 +5,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol/repair"
 	"conclave/internal/sessionapi/txnname"
@@ -58,15 +57,15 @@ func (w *wait) plan(cluster *engine.Cluster) repair.Plan {
 		}
 	}
 	if on := w.waitsFor(); on.Reason == view.WaitInDoubt {
-		return enginehook.Engine.PlanForWait(cluster, *on)
+		return cluster.Tooling().PlanForWait(*on)
 	}
 	return nil
 }
 
 // PlanOfWait returns the faults that keep the statement of a session waiting.
-func (hooks) PlanOfWait(s *Sessions, name string) repair.Plan {
-	if w := s.clients.findOrIdle(name).waiting(); w != nil {
-		return w.plan(s.cluster)
+func (t Tooling) PlanOfWait(name string) repair.Plan {
+	if w := t.sessions.clients.findOrIdle(name).waiting(); w != nil {
+		return w.plan(t.sessions.cluster)
 	}
 	return nil
 }

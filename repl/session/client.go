@@ -31,8 +31,7 @@ type client struct {
 	enlisted enlistments     // the external participants of the open transaction
 	protocol engine.Protocol // the commit protocol under which the open transaction began
 
-	source    catalogSource // what conn's pg_catalog describes
-	hasOwnEnv bool          // SetEnv has overridden SET dialect
+	source catalogSource // what conn's pg_catalog describes
 
 	// survived is the latest error that has undone only its own statement.
 	survived txnFailure

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/implied"
 	"conclave/repl/internal/warning"
@@ -32,7 +32,7 @@ func (s *Sessions) startCluster(topology settings.Topology) error {
 		create = func(o engine.Options) (*engine.Cluster, error) { return newSites(o, topology.Sites) }
 	case s.dir != nil:
 		create = func(o engine.Options) (*engine.Cluster, error) {
-			return enginehook.Engine.Recreate(s.cluster, o) // it refuses to discard data
+			return s.cluster.Tooling().Recreate(o) // it refuses to discard data
 		}
 	}
 	cluster, err := create(s.engineOptions(topology))
@@ -58,8 +58,8 @@ func (s *Sessions) engineOptions(topology settings.Topology) engine.Options {
 
 // useCluster makes cluster the store of the sessions.
 func (s *Sessions) useCluster(cluster *engine.Cluster, topology settings.Topology) {
-	if s.config.tuning != (enginehook.Tuning{}) {
-		enginehook.Engine.Tune(cluster, s.config.tuning)
+	if s.config.tuning != (hooktype.Tuning{}) {
+		cluster.Tooling().Tune(s.config.tuning)
 	}
 	s.eventsOfEarlierClusters = s.eventsOfRun()
 	s.cluster = cluster

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"io/fs"
 
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/verdict"
 	"conclave/repl/lang"
@@ -88,7 +88,7 @@ type Config struct {
 	practice  *practice   // the latest start or end of an exercise, or nil
 	reviewSet setReviewer // nil except on a server
 	// tuning applies to each cluster. Only tests set it.
-	tuning enginehook.Tuning
+	tuning hooktype.Tuning
 
 	keepsWholeHistory bool // see hooks.WithWholeHistory
 	passesErrors      bool // see hooks.WithPassedErrors

@@ -8,7 +8,6 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/course/syllabus"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/sql/catalog"
@@ -33,33 +32,34 @@ type dataDir struct {
 }
 
 // NewProvisional is like New, but a new data folder counts as empty until
-// enginehook.Engine.Establish.
-func (hooks) NewProvisional(config Config) (*Sessions, error) {
+// engine.Tooling.Establish.
+func (config Config) NewProvisional() (*Sessions, error) {
 	config.Provisional = true
 	return New(config)
 }
 
 // Recovered returns a sentence about the data that New found in Config.Dir, or "" if the cluster is
 // new or in memory.
-func (hooks) Recovered(s *Sessions) string {
-	if s.dir == nil {
+func (t Tooling) Recovered() string {
+	if t.sessions.dir == nil {
 		return ""
 	}
-	return s.dir.recovered
+	return t.sessions.dir.recovered
 }
 
 // DataDir returns the data folder of the sessions' cluster, or "".
-func (hooks) DataDir(s *Sessions) string {
-	if s.dir == nil {
+func (t Tooling) DataDir() string {
+	if t.sessions.dir == nil {
 		return ""
 	}
-	return s.dir.path
+	return t.sessions.dir.path
 }
 
 // CloseDir stops a cluster that has a data folder, and unlocks the folder. It does nothing for any
 // other store. End calls it. It may be called from any goroutine, and more than once. It
 // returns the first I/O error of the run, if there was one.
-func (hooks) CloseDir(s *Sessions) error {
+func (t Tooling) CloseDir() error {
+	s := t.sessions
 	if s.dir == nil {
 		return nil
 	}
@@ -75,7 +75,7 @@ func (s *Sessions) noNodeError() *Error {
 		return errs.New(errcode.Unavailable, "no node is up.")
 	}
 	if s.dir == nil || s.cluster.DiskError() == nil {
-		return errs.From(enginehook.Engine.CheckCoordinator(s.cluster, ""))
+		return errs.From(s.cluster.Tooling().CheckCoordinator(""))
 	}
 	e := errs.From(s.cluster.DiskError())
 	e.Message = "no node is up, and " + e.Message
@@ -103,8 +103,9 @@ func handleBackup(s *Sessions, call *callState, st lang.Backup) *Error {
 }
 
 // Settle runs the events that are due, and emits the results of the statements that finish. A
-// SQL server calls it after each sync; see enginehook.Engine.SyncInBackground. It is not journaled.
-func (hooks) Settle(s *Sessions, emit func(*Result)) {
+// SQL server calls it after each sync; see engine.Tooling.SyncInBackground. It is not journaled.
+func (t Tooling) Settle(emit func(*Result)) {
+	s := t.sessions
 	s.runningEntry = -1
 	s.settle(nil)
 	s.deliverResumed(emit)
@@ -122,7 +123,7 @@ func (s *Sessions) openDir() error {
 	o.Dir, o.Nodes = AtHome(config.Dir), config.Nodes
 	open := engine.New
 	if config.Provisional {
-		open = enginehook.Engine.NewProvisional
+		open = engine.NewProvisional
 	}
 	cluster, err := open(o)
 	if err != nil {
@@ -134,7 +135,7 @@ func (s *Sessions) openDir() error {
 		s.useCluster(cluster, topology)
 		return nil
 	}
-	topology.Nodes, topology.Replicas = enginehook.Engine.InitialNodes(cluster), cluster.Replicas()
+	topology.Nodes, topology.Replicas = cluster.Tooling().InitialNodes(), cluster.Replicas()
 	switch splits := cluster.InitialSplits(); {
 	case len(splits) < topology.Nodes-1:
 		topology.OneRange = true
@@ -168,7 +169,7 @@ func (s *Sessions) recoverCaches() {
 	})
 	tables := len(s.catalog.Tables(new(sql.Txn)))
 	s.cluster.EachPreparedWrite(s.catalog.RecoverPreparedWrite)
-	catalog.FinishRecovery(s.catalog, enginehook.Engine.PreparedDeletions(s.cluster))
+	catalog.FinishRecovery(s.catalog, s.cluster.Tooling().PreparedDeletions())
 	s.jobs.LoadSagas(sagas)
 	s.jobs.RestartDeadlines()
 	// With the seed alone, gen_random_uuid() would repeat the values of the last run.
@@ -281,7 +282,7 @@ func (s *Sessions) keepCluster(call *callState, st lang.Cluster) *Error {
 
 // closeDirAtEnd closes the data folder for End. An error becomes a failure of the run.
 func (s *Sessions) closeDirAtEnd() {
-	if err := (hooks{}).CloseDir(s); err != nil {
+	if err := s.Tooling().CloseDir(); err != nil {
 		e := errs.From(err)
 		s.script.failures = append(s.script.failures,
 			Failure{File: s.dir.path, Code: e.Code, Message: e.Message})

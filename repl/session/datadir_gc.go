@@ -65,7 +65,7 @@ func (g *folderGC) maybeEnable(s *Sessions) bool {
 	if g.isExplicit || s.settings.GC || diskBytes(s.cluster) <= gcThreshold {
 		return false
 	}
-	hooks{}.EnableAutomaticGC(s)
+	s.Tooling().EnableAutomaticGC()
 	if _, isHeld := s.jobs.OldestHold(); !isHeld {
 		g.noticeBytes = diskBytes(s.cluster) // a service that ends later is not forgotten yet
 	}
@@ -73,14 +73,15 @@ func (g *folderGC) maybeEnable(s *Sessions) bool {
 }
 
 // EnableAutomaticGC is like SET gc on, but the stored offsets in a data folder keep their backlogs.
-func (hooks) EnableAutomaticGC(s *Sessions) {
-	s.settings.GC = true
-	s.cluster.SetKeepVersions(false)
+func (t Tooling) EnableAutomaticGC() {
+	t.sessions.settings.GC = true
+	t.sessions.cluster.SetKeepVersions(false)
 }
 
 // TakeGCNotice returns a sentence for standard error if an offset holds automatic garbage collection
 // back, and the folder has doubled since it was opened or since the last notice. Otherwise it returns "".
-func (hooks) TakeGCNotice(s *Sessions) string {
+func (t Tooling) TakeGCNotice() string {
+	s := t.sessions
 	if s.dir == nil || !s.settings.GC || !s.jobs.MayHaveHold() {
 		return ""
 	}
@@ -105,7 +106,8 @@ func (hooks) TakeGCNotice(s *Sessions) string {
 
 // ClosingGCNotice is like TakeGCNotice for a folder that is about to be closed, however little it has
 // grown. It must be called before End, which ends the services that are running.
-func (hooks) ClosingGCNotice(s *Sessions) string {
+func (t Tooling) ClosingGCNotice() string {
+	s := t.sessions
 	if s.dir == nil || !s.settings.GC {
 		return ""
 	}

@@ -104,7 +104,7 @@ func TestGCNoticeAtClose(t *testing.T) {
 	} {
 		s := openLargeFolder(t)
 		exec(t, s, statements)
-		notice := hooks{}.ClosingGCNotice(s)
+		notice := s.Tooling().ClosingGCNotice()
 		if (notice != "") != isDue || (isDue && !strings.Contains(notice, "MiB: WHEN s ... RESUME")) {
 			t.Errorf("after %s, the notice is %q", statements, notice)
 		}
@@ -124,7 +124,7 @@ func TestGCNoticeRepeatsWhenFolderDoubles(t *testing.T) {
 		{strings.Repeat(putFiller+"; ", 8) + "DELETE when/s", false},
 	} {
 		exec(t, s, step.statements)
-		notice := hooks{}.TakeGCNotice(s)
+		notice := s.Tooling().TakeGCNotice()
 		if strings.Contains(notice, "DELETE when/s releases it") != step.isDue {
 			t.Errorf("after step %d, the notice is %q", i, notice)
 		}

@@ -54,12 +54,12 @@ func TestLargeFolderTurnsOnGC(t *testing.T) {
 func TestProvisionalFolderStaysNew(t *testing.T) {
 	dir := t.TempDir()
 	for range 2 {
-		s, err := internal.NewProvisional(Config{Dir: dir})
+		s, err := Config{Dir: dir}.NewProvisional()
 		if err != nil {
 			t.Fatal(err)
 		}
 		mustPass(t, s, "INCR a => 1")
-		if s.Return(s.Mark()) == nil || internal.CanReturn(s) || internal.HasUnsavedWork(s) {
+		if s.Return(s.Mark()) == nil || s.Tooling().CanReturn() || s.Tooling().HasUnsavedWork() {
 			t.Error("the work in a folder can be undone, or counts as unsaved")
 		}
 		s.End()

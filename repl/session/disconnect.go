@@ -135,4 +135,4 @@ func (l leases) expiries() map[uint64]time.Duration {
 }
 
 // Keepalives returns the time at which each open transaction of a crashed client is rolled back.
-func (hooks) Keepalives(s *Sessions) map[uint64]time.Duration { return s.leases.expiries() }
+func (t Tooling) Keepalives() map[uint64]time.Duration { return t.sessions.leases.expiries() }

@@ -2,7 +2,6 @@ package session
 
 import (
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
@@ -12,11 +11,11 @@ import (
 // dispatch calls the handler of a statement.
 func (s *Sessions) dispatch(call *callState, st lang.Stmt) *Error {
 	if s.clients.hasTxnName && s.cluster != nil { // errors may then be shown with names in place of IDs
-		enginehook.Engine.KeepErrorSources(s.cluster)
+		s.cluster.Tooling().KeepErrorSources()
 	}
 	if op, is := stmt.OpOf(st); is {
 		if op.Kind == engine.OpSavepoint { // in the postgres dialect, ROLLBACK TO releases locks
-			op.NoLock = call.client.isPostgres(&s.settings)
+			op.NoLock = s.isPostgres()
 		}
 		return s.runData(call, op)
 	}

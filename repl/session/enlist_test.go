@@ -146,7 +146,7 @@ func TestVotesAndTurnsOfTheCoordinator(t *testing.T) {
 	s := newOnEngine(t, Config{Policy: KeepGoing, NewCoordinator: func(bool) Coordinator { return new(fakeCoordinator) }})
 	checkRule(t, s, nil, "BEGIN; ENLIST no op; COMMIT => TXN_ABORTED; RESET\n"+
 		"BEGIN; ENLIST a op; ENLIST b op; ENLIST a other; COMMIT\n+ [a and b voted yes]")
-	if internal.CanReturn(s) {
+	if s.Tooling().CanReturn() {
 		t.Error("Return is available after ENLIST")
 	}
 	for script, want := range map[string]bool{"NODES": true, "AUTO OFF": false, "BREAK votes.in; MSET a 1 z 1": false} {

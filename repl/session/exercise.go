@@ -55,17 +55,17 @@ func (s *Sessions) setupEntries() int {
 // StartExercise declares the statements so far to be the set-up of e. From now on, SCORE grades the
 // script that SAVE would write. BACK cannot undo the set-up, and the other statements that Sandbox
 // refuses are refused here too.
-func (hooks) StartExercise(s *Sessions, e *exercise.Exercise) { s.markPractice(e, -1) }
+func (t Tooling) StartExercise(e *exercise.Exercise) { t.sessions.markPractice(e, -1) }
 
 // IsInExercise reports whether the statements from now on solve an exercise.
-func (hooks) IsInExercise(s *Sessions) bool { return s.practiceAt(-1) != nil }
+func (t Tooling) IsInExercise() bool { return t.sessions.practiceAt(-1) != nil }
 
 // findExercise returns the built-in exercise with a name or number, or nil. Its Grade runs on
 // clusters with the given configuration.
 var findExercise = func(name string, config Config) *exercise.Exercise { return nil }
 
 // SetExercises sets findExercise. Package grade calls it when it is initialized.
-func (hooks) SetExercises(find func(name string, config Config) *exercise.Exercise) {
+func SetExercises(find func(name string, config Config) *exercise.Exercise) {
 	findExercise = find
 }
 
@@ -118,7 +118,7 @@ func handleExercise(s *Sessions, call *callState, st extension.Exercise) *Error 
 	if _, changes := s.journal.FindUndo(lang.Back{N: lang.N(2)}, "-"); changes == 2 { // this is one
 		start = call.entry
 	}
-	replacesWork := start >= 0 || hooks{}.HasUnsavedWork(s)
+	replacesWork := start >= 0 || s.Tooling().HasUnsavedWork()
 	s.markPractice(nil, -1) // an earlier exercise would refuse the CLUSTER
 	var failure *Error
 	run := func(stmts ...lang.Statement) {

@@ -16,7 +16,8 @@ const maxHeldFailures = 1000
 // TakeFailures removes and returns the failures that no open error precedes, for a caller that prints them.
 // After the end of a script, these are all. The error of an idle session stays open until then, so the
 // oldest failures are also returned if too many wait.
-func (hooks) TakeFailures(s *Sessions) []Failure {
+func (t Tooling) TakeFailures() []Failure {
+	s := t.sessions
 	s.holdNewFailures()
 	numReady := max(0, len(s.heldFailures)-maxHeldFailures)
 	for numReady < len(s.heldFailures) && !s.hasOpenErrorBefore(s.heldFailures[numReady]) {

@@ -42,7 +42,7 @@ func (s *Sessions) offer(c *client, fix *warning.Fix) string {
 }
 
 // canGoBack reports whether BACK is available.
-func (s *Sessions) canGoBack() bool { return s.external == nil && hooks{}.CanReturn(s) }
+func (s *Sessions) canGoBack() bool { return s.external == nil && s.Tooling().CanReturn() }
 
 // offerFixOfWarnings formats the fix of one of the warnings in r, because only one line can be entered
 // next. It prefers a fix that undoes r's statement, whose index in the journal is entry. It returns

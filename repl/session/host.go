@@ -2,7 +2,6 @@ package session
 
 import (
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sql/schema"
 	"conclave/repl/explain"
 	"conclave/repl/lang"
@@ -49,7 +48,7 @@ func (h *host) TableOf(key string) *schema.Table { return h.sessions().tableOfKe
 
 func (h *host) Listen(ticket Ticket, l interface{ OnDone() }) {
 	if h.cluster != nil {
-		enginehook.Engine.SetListener(engineTicket(ticket), l)
+		engineTicket(ticket).SetListener(l)
 	}
 }
 

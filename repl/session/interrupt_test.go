@@ -6,10 +6,37 @@ import (
 	"testing"
 	"time"
 
-	"conclave/internal/engineapi/enginehook"
 	"conclave/repl/lang"
 	"conclave/repl/load"
 )
+
+// Interrupt ends a long computation, and rolls its transaction back. The environment's Poll stands
+// in for the Ctrl-C that arrives in the middle of it.
+func TestInterruptEndsAComputation(t *testing.T) {
+	for _, query := range []string{
+		"SELECT count(*) FROM generate_series(1, 1000000)",
+		"INSERT INTO t SELECT a.n FROM t a, t b, t c",
+		"SELECT sum(length(repeat('x', 100000 + n))) FROM t",
+		"SELECT 1 FROM t a WHERE a.n > (SELECT count(*) FROM t b, t c WHERE b.n + c.n > a.n)",
+	} {
+		s := newAfter(t, "CREATE TABLE t (n INT); INSERT INTO t SELECT generate_series(1, 100)")
+		exec(t, s, "BEGIN; DELETE FROM t WHERE n = 1")
+		polls := 0
+		s.clients.current.conn.Env.Poll = func() error {
+			polls++
+			s.Interrupt()
+			return nil
+		}
+		r := exec(t, s, query)[0]
+		if r.Error == nil || !strings.HasPrefix(r.Error.Message, "interrupted") || polls != 1 {
+			t.Errorf("%s: got %v after %d polls", query, r.Error, polls)
+		}
+		exec(t, s, "COMMIT")
+		if r := exec(t, s, "SELECT count(*) FROM t")[0]; r.Selected(1) != "100" {
+			t.Errorf("%s: %q rows remain", query, r.Selected(1))
+		}
+	}
+}
 
 // A replay stops a computation where the user did: neither at its end, nor at the next event.
 func TestReplayOfAnInterruptedComputation(t *testing.T) {
@@ -93,7 +120,7 @@ func TestInterruptedCheck(t *testing.T) {
 			t.Errorf("afterwards, got %s", formatResult(r))
 		}
 	}
-	enginehook.Engine.CancelHistoryWhen(s.cluster, func() bool { return true })
+	s.cluster.Tooling().CancelHistoryWhen(func() bool { return true })
 	if s.cluster.History() != nil {
 		t.Error("the whole history was read")
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol/repair"
 	"conclave/internal/sessionapi/txnname"
@@ -68,18 +67,18 @@ func (list incompleteTxns) missingFrom(txn string) warning.MissingWrites {
 }
 
 // IncompleteCommit returns the sentence that says what a committed transaction lacks, or "".
-func (hooks) IncompleteCommit(s *Sessions, txn uint64) string {
-	if missing := s.incomplete.missingFrom(phrase.Txn(txn)); len(missing) > 0 {
-		return missing.Committed(s.displayName(txn), nil).Message
+func (t Tooling) IncompleteCommit(txn uint64) string {
+	if missing := t.sessions.incomplete.missingFrom(phrase.Txn(txn)); len(missing) > 0 {
+		return missing.Committed(t.sessions.displayName(txn), nil).Message
 	}
 	return ""
 }
 
 // IncompleteTxn returns the first open transaction that lacks a write, and a sentence on it, or "" twice.
-func (hooks) IncompleteTxn(s *Sessions) (txn, reminder string) {
-	for _, c := range s.clients.all {
+func (t Tooling) IncompleteTxn() (txn, reminder string) {
+	for _, c := range t.sessions.clients.all {
 		if len(c.missing.now) > 0 && c.canCommit() {
-			return c.TxnName(), s.reminder(c)
+			return c.TxnName(), t.sessions.reminder(c)
 		}
 	}
 	return "", ""
@@ -101,7 +100,7 @@ func (s *Sessions) reminder(c *client) string {
 // coordinator or a wound. The session itself learns that only from its next statement.
 func (s *Sessions) isTxnLost(c *client) bool {
 	txn, isSimulated := c.Txn.(clusterTxn)
-	return isSimulated && enginehook.Engine.IsAborted(txn.Txn)
+	return isSimulated && txn.Txn.IsAborted()
 }
 
 // canCommit reports whether the session has a transaction that has neither failed nor begun to end.
@@ -221,10 +220,10 @@ func (s *Sessions) addSkippedWrites(skipped []lang.Statement) {
 }
 
 // RefusePaste records the writes of a paste that does not run.
-func (hooks) RefusePaste(s *Sessions, stmts []lang.Statement) {
-	s.forEachSkippedWrite(stmts, func(c *client, missing *warning.MissingWrite) {
+func (t Tooling) RefusePaste(stmts []lang.Statement) {
+	t.sessions.forEachSkippedWrite(stmts, func(c *client, missing *warning.MissingWrite) {
 		missing.IsOfRefusedPaste = true
-		s.setMissing(c, c.missing.now.Add(missing))
+		t.sessions.setMissing(c, c.missing.now.Add(missing))
 	})
 }
 

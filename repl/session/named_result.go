@@ -14,7 +14,8 @@ import (
 
 // WithTxnNames returns r, or a copy of it, whose sentences call transactions by their current names. The
 // dashboard shows that in place of r. The fields Txn and Subject, and the rows of a table, keep the IDs.
-func (hooks) WithTxnNames(s *Sessions, r *Result) *Result {
+func (t Tooling) WithTxnNames(r *Result) *Result {
+	s := t.sessions
 	if !s.clients.hasTxnName || usesSessionNames(r) {
 		return r
 	}

@@ -24,14 +24,14 @@ type pasteState struct {
 }
 
 // SetPaste says to which paste the following lines belong. Each paste has its own ID, which is not 0.
-func (hooks) SetPaste(s *Sessions, id int) {
-	if s.paste.id != id {
-		s.paste = pasteState{id: id}
+func (t Tooling) SetPaste(id int) {
+	if t.sessions.paste.id != id {
+		t.sessions.paste = pasteState{id: id}
 	}
 }
 
 // HasPasteStopped reports whether Line will run no more of the current paste.
-func (hooks) HasPasteStopped(s *Sessions) bool { return s.paste.stopReason != "" }
+func (t Tooling) HasPasteStopped() bool { return t.sessions.paste.stopReason != "" }
 
 // stopsBefore reports whether the paste ends before st.
 func (p *pasteState) stopsBefore(s *Sessions, st *lang.Statement) bool {

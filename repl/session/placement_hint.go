@@ -10,7 +10,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/keyrange"
 	"conclave/internal/engineapi/operation"
 	"conclave/internal/sql/schema"
@@ -121,7 +120,7 @@ func armedFaults(cluster *engine.Cluster) (faults keyspread.Faults) {
 		}
 	}
 	for _, node := range cluster.NodeNames() {
-		if enginehook.Engine.HasNoVote(cluster, node) {
+		if cluster.Tooling().HasNoVote(node) {
 			faults.Participants = append(faults.Participants, node)
 		}
 	}
@@ -173,12 +172,12 @@ func (s *Sessions) placementHint() string {
 }
 
 // PlacementHint says how a script that has ended or stopped can commit on several nodes, or returns "".
-func (hooks) PlacementHint(s *Sessions) string { return s.placementHint() }
+func (t Tooling) PlacementHint() string { return t.sessions.placementHint() }
 
 // AdvisedCluster returns the statement with which the PlacementHint, or the advice after a stop, ends. It returns
 // "" if the script needs no other placement.
-func (hooks) AdvisedCluster(s *Sessions) string {
-	if advice, exists := s.placementAdvice(); exists {
+func (t Tooling) AdvisedCluster() string {
+	if advice, exists := t.sessions.placementAdvice(); exists {
 		return lang.Canonical(advice.Cluster)
 	}
 	return ""
@@ -186,17 +185,17 @@ func (hooks) AdvisedCluster(s *Sessions) string {
 
 // WithHintHandler returns a configuration for a tool that runs a script in sessions of its own. ReportHint
 // passes the PlacementHint of those sessions to handle.
-func (hooks) WithHintHandler(config Config, handle func(hint string)) Config {
+func (config Config) WithHintHandler(handle func(hint string)) Config {
 	config.handleHint = handle
 	return config
 }
 
 // ReportHint passes the PlacementHint of s, if there is one, to the handler of config, if there is one.
-func (hooks) ReportHint(s *Sessions, config Config) {
+func (t Tooling) ReportHint(config Config) {
 	if config.handleHint == nil {
 		return
 	}
-	if hint := s.placementHint(); hint != "" {
+	if hint := t.sessions.placementHint(); hint != "" {
 		config.handleHint(hint)
 	}
 }

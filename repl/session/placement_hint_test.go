@@ -35,7 +35,7 @@ func TestFirstOnePhaseCommitOfSeveralKeysHasAHint(t *testing.T) {
 func runForAdvice(t *testing.T, config Config, script string) *Sessions {
 	t.Helper()
 	config.Policy = Stop
-	s, err := New(hooks{}.WithPassedErrors(config))
+	s, err := New(config.WithPassedErrors())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -436,7 +436,8 @@ func (ps *playState) stop() (notes []string) {
 }
 
 // Playing returns the state of the latest PLAY. Its entries are valid until the next statement.
-func (hooks) Playing(s *Sessions) play.View {
+func (t Tooling) Playing() play.View {
+	s := t.sessions
 	p := player{sess: s}
 	queue := &s.play.queue
 	v := play.View{

@@ -5,7 +5,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/sessionapi/play"
 	"conclave/repl/lang"
@@ -21,7 +20,7 @@ func (p player) recordStep(step play.Step, id uint64) {
 	effect := play.Effect{Step: step, TxnID: id, Event: cluster.TraceTotal()}
 	isOfTxn := func(v *engine.TraceView) bool { return v.Txn == id }
 	numRecent := int(effect.Event + 1 - p.sess.play.from)
-	if reply := enginehook.Engine.FindClientEvent(cluster, numRecent, isOfTxn); reply != nil {
+	if reply := cluster.Tooling().FindClientEvent(numRecent, isOfTxn); reply != nil {
 		effect.Event = reply.Seq
 	}
 	p.sess.play.queue.Order.Add(effect)

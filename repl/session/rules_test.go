@@ -62,7 +62,7 @@ func checkRule(t *testing.T, s *Sessions, disk files, script string) {
 
 func checkLines(t *testing.T, s *Sessions, disk files, lines []rulefile.Line) {
 	statements := "at the start"
-	output := hooks{}.Recovered(s)
+	output := s.Tooling().Recovered()
 	for _, line := range lines {
 		text := line.Text
 		switch line.Marker {

@@ -22,30 +22,30 @@ type (
 func (s *Sessions) Sagas() (views []SagaView) { return s.jobs.Sagas() }
 
 // HasSagas reports whether a session has named a saga.
-func (hooks) HasSagas(s *Sessions) bool { return s.jobs.HasSagas() }
+func (t Tooling) HasSagas() bool { return t.sessions.jobs.HasSagas() }
 
 // Saga returns the saga with a name.
-func (hooks) Saga(s *Sessions, name string) (v SagaView, exists bool) { return s.jobs.Saga(name) }
+func (t Tooling) Saga(name string) (v SagaView, exists bool) { return t.sessions.jobs.Saga(name) }
 
 // CurrentSagas returns the sagas that have not ended or that their owner has named last, sorted by name.
-func (hooks) CurrentSagas(s *Sessions) []SagaView {
+func (t Tooling) CurrentSagas() []SagaView {
 	var namedLast []string
-	for _, c := range s.clients.all {
+	for _, c := range t.sessions.clients.all {
 		if c.Saga != nil {
 			namedLast = append(namedLast, c.Saga.Name)
 		}
 	}
-	return s.jobs.CurrentSagas(namedLast)
+	return t.sessions.jobs.CurrentSagas(namedLast)
 }
 
 // SagaExpiry reports whether a saga's expiry is overdue, or disabled, as SAGAS does.
-func (hooks) SagaExpiry(s *Sessions, v SagaView) (isOverdue, isDisabled bool) {
-	return s.jobs.Expiry(v)
+func (t Tooling) SagaExpiry(v SagaView) (isOverdue, isDisabled bool) {
+	return t.sessions.jobs.Expiry(v)
 }
 
 // SagaActions returns the writes of each of a saga's steps, and then those of its step in flight.
 // They are nil for a step that another process has run.
-func (hooks) SagaActions(s *Sessions, v SagaView) []lang.Writes { return s.jobs.Actions(v) }
+func (t Tooling) SagaActions(v SagaView) []lang.Writes { return t.sessions.jobs.Actions(v) }
 
 // Services returns the services, sorted by name.
 func (s *Sessions) Services() (views []ServiceView) { return s.jobs.Services() }
@@ -66,7 +66,7 @@ func (s *Sessions) Business() (text string, txns []uint64) {
 
 // FreezeDeadlines keeps the clock out of the sagas' records, and so out of the model checker's states.
 // From now on, only STEP SAGA makes a deadline pass.
-func (hooks) FreezeDeadlines(s *Sessions) { s.jobs.FreezeDeadlines() }
+func (t Tooling) FreezeDeadlines() { t.sessions.jobs.FreezeDeadlines() }
 
 // handleSaga runs SAGA name, DO, SAGA END or SAGA CANCEL until it finishes or blocks.
 func handleSaga(s *Sessions, call *callState, st lang.Stmt) *Error {

@@ -21,7 +21,8 @@ import (
 // Afterwards, timers and armed faults are cleared, open transactions are rolled back, the settings
 // and AUTO are restored, and a new session is the current one. Crashed nodes stay down, partitions
 // stay, and so do prepared transactions, sagas and services.
-func (hooks) Sandbox(s *Sessions, run func()) {
+func (t Tooling) Sandbox(run func()) {
+	s := t.sessions
 	before, auto, policy := s.settings, s.cluster.Auto(), s.SetPolicy(Prompt)
 	s.script.sandboxed = true
 	run()
@@ -61,7 +62,7 @@ func (hooks) Sandbox(s *Sessions, run func()) {
 
 // WithWholeHistory returns a configuration under which neither SET history n nor a long LOAD drops a
 // transaction from the history. The caller must bound the memory.
-func (hooks) WithWholeHistory(config Config) Config {
+func (config Config) WithWholeHistory() Config {
 	config.keepsWholeHistory = true
 	return config
 }

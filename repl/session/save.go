@@ -314,7 +314,7 @@ const failingStatement = "EXPLAIN EXECUTE omitted"
 func (w *scriptWriter) failingEquivalent(e *journal.Entry) []lang.Statement {
 	st, c := e.Original(), w.scratch.clients.find(e.Statement.Session)
 	isInTxn := c != nil && c.Txn != nil && c.waiting() == nil
-	if !isInTxn || !isSQLOrData(st.Node) || !c.isPostgres(&w.scratch.settings) {
+	if !isInTxn || !isSQLOrData(st.Node) || !w.scratch.isPostgres() {
 		return nil
 	}
 	w.line("# In place of a statement that aborted the transaction:")

@@ -10,7 +10,8 @@ import (
 // CrashScript returns the script of a run that a panic has ended, and the files that it imports, by
 // name. It does not use the run's cluster. The script is what SAVE writes, up to the statement that
 // panicked. Comments follow with the stack, and with the journal, of which SAVE omits some entries.
-func (hooks) CrashScript(s *Sessions, stack string) (script string, imports map[string]string) {
+func (t Tooling) CrashScript(stack string) (script string, imports map[string]string) {
+	s := t.sessions
 	w := &scriptWriter{source: s, prefersData: true}
 	if s.journal.Dropped {
 		w.comment("The earlier statements are missing, because the journal was off or full.")

@@ -21,7 +21,7 @@ func TestCrashScriptEndsWithThePanic(t *testing.T) {
 	for _, st := range stmts {
 		ignorePanic(func() { s.Execute(st, Place{File: "-"}) })
 	}
-	script, _ := hooks{}.CrashScript(s, "the\n\tstack")
+	script, _ := s.Tooling().CrashScript("the\n\tstack")
 	saved, _ := lang.ParseFile("bug.kv", []byte(script))
 	if len(saved) == 0 || saved[len(saved)-1].Node != (lang.Heal{}) {
 		t.Errorf("HEAL does not end the script:\n%s", script)
@@ -37,7 +37,7 @@ func TestCrashScriptHasStatementThatSaveOmits(t *testing.T) {
 	for setup, want := range map[string]string{"PUT a 1": "\nPUT a 1 => ", "SET journal off": "statements are missing"} {
 		s := newOnEngine(t, Config{ReadFile: func(string) ([]byte, error) { panic("a bug") }})
 		ignorePanic(func() { exec(t, s, setup+"; bob: SOURCE f.kv") })
-		script, _ := internal.CrashScript(s, "")
+		script, _ := s.Tooling().CrashScript("")
 		if !strings.Contains(script, want) || !strings.Contains(script, "\nbob: SOURCE f.kv\n") {
 			t.Errorf("want %q and the SOURCE in:\n%s", want, script)
 		}

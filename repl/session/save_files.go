@@ -9,11 +9,11 @@ import (
 // SavedFiles returns the files that `SAVE name` would write, by name, or none if the run has no
 // statements. The run is to be continued, so crash points stay armed. It must not be called
 // while a statement computes.
-func (hooks) SavedFiles(s *Sessions, name string) (map[string]string, error) {
-	if s.journal.Len() == 0 {
+func (t Tooling) SavedFiles(name string) (map[string]string, error) {
+	if t.sessions.journal.Len() == 0 {
 		return nil, nil
 	}
-	w, err := s.scriptToContinue()
+	w, err := t.sessions.scriptToContinue()
 	if err != nil {
 		return nil, err
 	}
@@ -22,7 +22,8 @@ func (hooks) SavedFiles(s *Sessions, name string) (map[string]string, error) {
 
 // SavedWork is like SavedFiles, but leaves out the set-up of an exercise, which a later version of
 // the exercise may change. It returns no files if the user has changed nothing.
-func (hooks) SavedWork(s *Sessions, name string) (map[string]string, error) {
+func (t Tooling) SavedWork(name string) (map[string]string, error) {
+	s := t.sessions
 	w, err := s.scriptToContinue()
 	if err != nil {
 		return nil, err
@@ -53,7 +54,8 @@ func (s *Sessions) isPlaying() bool {
 }
 
 // Revision returns a value that changes with the journal, and whether a statement is running.
-func (hooks) Revision(s *Sessions) (revision [3]uint64, isRunning bool) {
+func (t Tooling) Revision() (revision [3]uint64, isRunning bool) {
+	s := t.sessions
 	return [3]uint64{s.lastEntryID, uint64(s.generation), uint64(s.journal.Len())},
 		s.interrupt.running.Load()
 }

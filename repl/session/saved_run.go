@@ -183,4 +183,4 @@ func (r *savedRun) describeDifferences() string {
 
 // SetExactReplay sets whether a saved run stops at its first difference, like any other script. That is
 // for callers that rely on the state after it, such as the grader.
-func (hooks) SetExactReplay(s *Sessions, isExact bool) { s.needsExactReplay = isExact }
+func (t Tooling) SetExactReplay(isExact bool) { t.sessions.needsExactReplay = isExact }

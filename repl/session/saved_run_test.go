@@ -29,7 +29,7 @@ func TestDifferingReplayChangesNothingOutside(t *testing.T) {
 			NewCoordinator: func(bool) Coordinator { return coordinator },
 		})
 		exec(t, s, "SOURCE old.kv")
-		report := strings.Join(internal.ScriptReport(s).Describe(false), " ")
+		report := strings.Join(s.Tooling().ScriptReport().Describe(false), " ")
 		hasStopped := strings.HasPrefix(report, "not all of old.kv ran, and 1 result differs")
 		if !hasStopped || len(disk) != 2 || coordinator.log != nil {
 			t.Errorf("%s\nreport %q, %d files, calls %v", script, report, len(disk), coordinator.log)
@@ -41,7 +41,7 @@ func TestDifferenceReportMentionsQuit(t *testing.T) {
 	disk := files{"old.kv": differingRun + "QUIT\nPUT last 1"}
 	s := newOnEngine(t, Config{Policy: Stop, ReadFile: disk.read})
 	exec(t, s, "SOURCE old.kv")
-	if report := strings.Join(internal.ScriptReport(s).Describe(false), " "); !strings.Contains(report, "up to its QUIT ran") {
+	if report := strings.Join(s.Tooling().ScriptReport().Describe(false), " "); !strings.Contains(report, "up to its QUIT ran") {
 		t.Errorf("the report is %q", report)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
@@ -121,7 +120,7 @@ func (cs *clientSet) isUnexpectedSyntaxError(stmts []lang.Statement) bool {
 
 // nextExpect returns the EXPECT in rest that compares the last result of session, or nil.
 func (cs *clientSet) nextExpect(session string, rest []lang.Statement) *lang.Expect {
-	return lang.Internal(hooktype.Key{}).NextExpect(session, cs.current.Name, rest)
+	return lang.NextExpect(session, cs.current.Name, rest)
 }
 
 // skipAfterFailure skips the rest of a line if its last statement has failed, in the session failedIn,
@@ -145,8 +144,8 @@ func (s *Sessions) skipAfterFailure(failedIn string, rest []lang.Statement) stri
 
 // SkipAfterFailure applies the rule of Line after a statement that has run event by event. Its result
 // arrives as a resumed one, so the caller says in which session it has failed, if it has.
-func (hooks) SkipAfterFailure(s *Sessions, failedIn string, rest []lang.Statement) string {
-	return s.skipAfterFailure(failedIn, rest)
+func (t Tooling) SkipAfterFailure(failedIn string, rest []lang.Statement) string {
+	return t.sessions.skipAfterFailure(failedIn, rest)
 }
 
 // closeSkippedErrors closes the open errors that the skipped statements would have closed if

@@ -24,14 +24,15 @@ var passableCodes = []string{
 
 // WithPassedErrors returns a configuration under which scripts pass errors. It is for commands that have no
 // flag --keep-going, so their advice does not name that flag.
-func (hooks) WithPassedErrors(config Config) Config {
+func (config Config) WithPassedErrors() Config {
 	config.passesErrors = true
 	return config
 }
 
 // PassErrors makes scripts pass errors until stop is called. It is for a dashboard that borrows the sessions
 // of the prompt.
-func (hooks) PassErrors(s *Sessions) (stop func()) {
+func (t Tooling) PassErrors() (stop func()) {
+	s := t.sessions
 	before, passed := s.config.passesErrors, s.script.passed
 	s.config.passesErrors = true
 	return func() {
@@ -52,15 +53,15 @@ func (s *Sessions) canPass(f Failure) bool {
 
 // PassedBefore returns the error that the script would pass if it ran st now, or nil. Under any other
 // command, the script would halt there.
-func (hooks) PassedBefore(s *Sessions, st lang.Statement) (passed *Failure) {
-	c := s.clients.of(st)
+func (t Tooling) PassedBefore(st lang.Statement) (passed *Failure) {
+	c := t.sessions.clients.of(st)
 	if c == nil || journal.KeepsLastResult(st.Node) {
 		return nil
 	}
 	for _, f := range c.openErrors {
 		switch {
 		case !f.canFailScript:
-		case !s.canPass(f):
+		case !t.sessions.canPass(f):
 			return nil
 		default:
 			passed = &f
@@ -70,11 +71,11 @@ func (hooks) PassedBefore(s *Sessions, st lang.Statement) (passed *Failure) {
 }
 
 // PassOpenErrors passes the open errors that can be passed. It is called when no EXPECT can follow.
-func (hooks) PassOpenErrors(s *Sessions) { s.passOpenErrors() }
+func (t Tooling) PassOpenErrors() { t.sessions.passOpenErrors() }
 
 // PassErrorsOfLine is PassOpenErrors for one line of the script. An EXPECT may still match the other errors.
-func (hooks) PassErrorsOfLine(s *Sessions, line int) {
-	s.passSelectedErrors(func(f Failure) bool { return f.Line == line })
+func (t Tooling) PassErrorsOfLine(line int) {
+	t.sessions.passSelectedErrors(func(f Failure) bool { return f.Line == line })
 }
 
 func (s *Sessions) passOpenErrors() { s.passSelectedErrors(func(Failure) bool { return true }) }

@@ -11,7 +11,8 @@ import "conclave/internal/engineapi/hooktype"
 
 // EndScript is called after the last statement of a file that the caller runs itself. If the user takes over,
 // no EXPECT can follow, so it confirms the open errors as failures. It does nothing if the script has halted.
-func (hooks) EndScript(s *Sessions, next hooktype.Sequel) {
+func (t Tooling) EndScript(next hooktype.Sequel) {
+	s := t.sessions
 	if s.script.halted {
 		return
 	}
@@ -22,7 +23,8 @@ func (hooks) EndScript(s *Sessions, next hooktype.Sequel) {
 }
 
 // ForgetScript forgets the script that has run, except for the failures that TakeFailures has not returned.
-func (hooks) ForgetScript(s *Sessions) {
+func (t Tooling) ForgetScript() {
+	s := t.sessions
 	// The numbering of errors continues.
 	s.script = script{failures: s.script.untakenFailures(), lastOrder: s.script.lastOrder}
 }
@@ -43,7 +45,7 @@ type scriptReport struct {
 }
 
 // ScriptReport returns the outcome of the script so far. It changes nothing.
-func (hooks) ScriptReport(s *Sessions) scriptReport { return s.scriptReport() }
+func (t Tooling) ScriptReport() scriptReport { return t.sessions.scriptReport() }
 
 func (s *Sessions) scriptReport() scriptReport {
 	return scriptReport{

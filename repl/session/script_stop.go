@@ -225,7 +225,7 @@ func takesExpectation(statement string) bool {
 }
 
 // HaltsBefore reports whether the script would halt instead of running st.
-func (hooks) HaltsBefore(s *Sessions, st lang.Statement) bool { return s.haltsBefore(st) }
+func (t Tooling) HaltsBefore(st lang.Statement) bool { return t.sessions.haltsBefore(st) }
 
 // LeaveOut counts statements that the caller does not submit because the script has halted.
-func (hooks) LeaveOut(s *Sessions, stmts []lang.Statement) { s.script.leaveOut(stmts) }
+func (t Tooling) LeaveOut(stmts []lang.Statement) { t.sessions.script.leaveOut(stmts) }

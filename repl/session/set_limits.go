@@ -3,7 +3,6 @@ package session
 import (
 	"slices"
 
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/verdict"
 	"conclave/repl/internal/implied"
 	"conclave/repl/internal/warning"
@@ -37,7 +36,7 @@ func (call *callState) stateLimitsOfSet(s *Sessions, st lang.Set, set settings.S
 			return
 		}
 		var limit verdict.DiscardedInvariants
-		for _, v := range enginehook.Engine.Invariants(s.cluster) {
+		for _, v := range s.cluster.Tooling().Invariants() {
 			limit.Names = append(limit.Names, v.Name)
 		}
 		if len(limit.Names) > 0 {

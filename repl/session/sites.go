@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
@@ -17,16 +17,16 @@ func newSites(o engine.Options, sites lang.Sites) (*engine.Cluster, error) {
 	if why := lang.CheckLimits(lang.Cluster{Sites: sites}); why != "" { // they may be from a Config
 		return nil, errs.New(errcode.Limit, "%s.", why)
 	}
-	var items []enginehook.SiteItem
+	var items []hooktype.SiteItem
 	for i, site := range sites {
 		for _, item := range site {
-			items = append(items, enginehook.SiteItem{
+			items = append(items, hooktype.SiteItem{
 				Site: i, Key: item.Key, Value: item.Value, HasValue: item.HasValue,
 			})
 		}
 	}
 	o.Nodes, o.Splits = 1+max(len(sites), o.Replicas), nil
-	return enginehook.Engine.NewSites(o, items)
+	return engine.NewSites(o, items)
 }
 
 // sitesInDirError refuses SITES with a data folder, which does not record the IDs that are in use.
@@ -54,7 +54,7 @@ func beginNamed(s *Sessions, session string, o engine.TxnOptions) (Txn, error) {
 		return s.store.Begin(o)
 	}
 	id, _ := phrase.ParseTxn(session)
-	t, err := enginehook.Engine.BeginAs(s.cluster, o, id)
+	t, err := s.cluster.Tooling().BeginAs(o, id)
 	if err != nil {
 		return nil, err
 	}

@@ -107,7 +107,7 @@ func handleSource(s *Sessions, call *callState, st lang.Source) *Error {
 	if len(syntaxErrs) > 0 {
 		return parseError(syntaxErrs)
 	}
-	hadWork := !call.Place.IsInFile() && hooks{}.HasUnsavedWork(s)
+	hadWork := !call.Place.IsInFile() && s.Tooling().HasUnsavedWork()
 	base := s.journal.Base
 	failure := sourcedFile{s, call, path}.run(statements)
 	lostJournal := s.journal.Dropped || s.journal.Base != base
@@ -302,7 +302,7 @@ func handleLesson(s *Sessions, call *callState, st lang.Lesson) *Error {
 	if page != nil && s.config.Screen && !page.StartLesson(st.Name, isTyped) {
 		return workNotStored()
 	}
-	replacesWork := hooks{}.HasUnsavedWork(s)
+	replacesWork := s.Tooling().HasUnsavedWork()
 	for _, st := range s.Clean() {
 		s.run(st, Place{File: l.File()}, func(*Result) {})
 	}

@@ -8,7 +8,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sql/bind"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/conn"
@@ -101,7 +100,7 @@ func (q *query) run(s *Sessions, call *callState) *Error {
 	q.refusal = call.refusal
 	q.conn.Attach(&q.Job)
 	q.Simulated = s.cluster
-	q.Poller, q.Catalog, q.Now, q.Plans = q, s.catalog, s.sqlNow(c), s.plans
+	q.Poller, q.Catalog, q.Now, q.Plans = q, s.catalog, s.sqlNow(), s.plans
 	if c.Txn == nil {
 		q.useAutocommit(s.settings.TxnOptions())
 	}
@@ -194,8 +193,6 @@ func (q *query) fill(r *Result) {
 	case q.utility != nil && q.utility.Tree.Kind == sqlparse.Declare:
 		name := sqlparse.UtilityOf(q.utility.Tree).Name
 		r.Told = []string{"cursor " + schema.FormatName(name) + " declared"}
-	case q.isFromStreamSQL():
-		setTyped(r, q.Answer)
 	case columns != nil:
 		r.Rows = tableOf(columns, q.Rows, q.Env.Zone, !q.Inspects())
 	}
@@ -325,7 +322,7 @@ func (c catalogStore) Outcome(txn uint64) sql.Outcome {
 // IsAbandoned reports whether a transaction that is in doubt can no longer commit.
 func (c catalogStore) IsAbandoned(txn uint64) bool {
 	store, isSimulated := c.Store.(clusterStore)
-	return isSimulated && enginehook.Engine.IsAbandoned(store.cluster, txn)
+	return isSimulated && store.cluster.Tooling().IsAbandoned(txn)
 }
 
 // IsDown reports whether the node that has a key is down, so that Newest cannot read the key.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sql/advisory"
 )
 
@@ -41,7 +40,7 @@ func sessionDeadlockVictim(s *Sessions) *wait {
 // failAsVictim ends the wait of a statement with DEADLOCK.
 func (ch *chain) failAsVictim() {
 	ch.isVictim = true // the interruption may call Follow at once
-	if !enginehook.Engine.InterruptWait(ch.ticket.(clusterTicket).Ticket) {
+	if !ch.ticket.(clusterTicket).Ticket.InterruptWait() {
 		ch.isVictim = false
 	}
 	ch.sessions.settle(ch)

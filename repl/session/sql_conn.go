@@ -19,7 +19,7 @@ func (c *client) openConn(s *Sessions) *conn.Conn {
 		c.conn.Identity = conn.Identity{ID: s.clients.idOf(c), User: "conclave", Database: "conclave"}
 		c.conn.Open(&c.source, nil, nil)
 	}
-	c.conn.Env.Postgres = c.isPostgres(&s.settings)
+	c.conn.Env.Postgres = s.isPostgres()
 	return &c.conn
 }
 

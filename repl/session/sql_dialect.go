@@ -34,24 +34,17 @@ import (
 //	placement of new tables                         placement.Placer.Spread
 //	LOCK t and DELETE FROM are SQL                  Sessions.readAsSQL, lang.Parser
 
-// isPostgres reports whether the session has the postgres dialect.
-func (c *client) isPostgres(set *settings.Settings) bool {
-	if c.hasOwnEnv {
-		return c.conn.Env.Postgres
-	}
-	return set.Dialect == settings.Postgres
-}
+// isPostgres reports whether the sessions have the postgres dialect.
+func (s *Sessions) isPostgres() bool { return s.settings.Dialect == settings.Postgres }
 
 // virtualEpoch is the value of now() when a cluster starts.
 var virtualEpoch = types.OfTime(time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)).N
 
-// sqlNow returns the value of now() for a statement of session c, as a SQL timestamp in
+// sqlNow returns the value of now() for a statement, as a SQL timestamp in
 // microseconds. On the simulated cluster it follows virtual time.
-func (s *Sessions) sqlNow(c *client) int64 {
-	switch {
-	case c.conn.Env.Clock != nil:
-		return types.OfTime(c.conn.Env.Clock()).N
-	case s.external != nil, s.dir != nil: // the data outlives the run, and with it virtual time
+func (s *Sessions) sqlNow() int64 {
+	// The data outlives the run, and with it virtual time.
+	if s.external != nil || s.dir != nil {
 		return types.OfTime(time.Now()).N
 	}
 	return virtualEpoch + s.startCounters.Now/int64(time.Microsecond)
@@ -67,7 +60,7 @@ func (c *client) applyToBlock(r *Result, set *settings.Settings) {
 	case r.Status == OK && c.Txn != nil:
 		c.trackSavepoints(r.Stmt, set)
 	case r.Status == Failed:
-		postgres := c.isPostgres(set)
+		postgres := set.Dialect == settings.Postgres
 		// BUSY means that the statement was not run, so it does not affect the transaction.
 		if postgres && c.Txn != nil && r.Error.Code != errcode.Busy && isSQLOrData(r.Stmt) {
 			c.conn.SetFailed(true)
@@ -79,7 +72,7 @@ func (c *client) applyToBlock(r *Result, set *settings.Settings) {
 // trackSavepoints tells the session's block about a statement that has succeeded.
 func (c *client) trackSavepoints(st lang.Stmt, set *settings.Settings) {
 	fold := func(name string) string {
-		if c.isPostgres(set) {
+		if set.Dialect == settings.Postgres {
 			return strings.ToLower(name)
 		}
 		return name
@@ -131,7 +124,7 @@ func (c *client) canRecover(st lang.Stmt) bool {
 // statement is returned.
 func (s *Sessions) readAsSQL(c *client, op *engine.Op) *sqlparse.Statement {
 	switch {
-	case s.settings.Dialect != settings.Postgres || c.hasOwnEnv:
+	case s.settings.Dialect != settings.Postgres:
 	case op.Kind.OnSavepoint():
 		op.Key = strings.ToLower(op.Key)
 	case c.terminal != nil: // it runs no SQL, so its LOCK names a key

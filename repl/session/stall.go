@@ -1,9 +1,6 @@
 package session
 
-import (
-	"conclave/internal/engineapi/enginehook"
-	"conclave/internal/protocol/repair"
-)
+import "conclave/internal/protocol/repair"
 
 // The cluster stops waiting for a range that holds elections for ever; see engine.Cluster.Settle.
 
@@ -27,13 +24,13 @@ func (s *Sessions) noteStall(call *callState) {
 	if s.cluster == nil || call.after.Events < call.before.Events+minStallEvents {
 		return
 	}
-	plan, hasStalled := enginehook.Engine.StallSince(s.cluster, call.before.Events)
+	plan, hasStalled := s.cluster.Tooling().StallSince(call.before.Events)
 	if !hasStalled {
 		return
 	}
 	// After one stall, later statements do not wait long enough to prove another. If no fault is left,
 	// the pending events are only the messages of the elections that have now ended.
-	isProven := call.after.Events-call.before.Events >= enginehook.Engine.StallEvents(s.cluster)
+	isProven := call.after.Events-call.before.Events >= s.cluster.Tooling().StallEvents()
 	if !isProven && len(plan) == 0 {
 		return
 	}

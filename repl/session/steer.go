@@ -78,9 +78,9 @@ func (s *Sessions) Return(m Mark) error {
 
 // EntriesKept returns how many of the journal entries at m have not been undone since. It differs
 // from Entered after a BACK that has created its session, which adds an entry (recordSession).
-func (hooks) EntriesKept(s *Sessions, m Mark) int {
-	n := min(s.journal.Len(), m.journal.Len())
-	for n > 0 && s.journal.ID(n-1) != m.journal.ID(n-1) {
+func (t Tooling) EntriesKept(m Mark) int {
+	n := min(t.sessions.journal.Len(), m.journal.Len())
+	for n > 0 && t.sessions.journal.ID(n-1) != m.journal.ID(n-1) {
 		n--
 	}
 	return n
@@ -88,19 +88,20 @@ func (hooks) EntriesKept(s *Sessions, m Mark) int {
 
 // ObservePlayback sets the function that reports whether a dashboard runs a statement event by
 // event. WHY then blames the pause for a wait, and not AUTO OFF.
-func (hooks) ObservePlayback(s *Sessions, isPlaying func() bool) { s.isPlayingBack = isPlaying }
+func (t Tooling) ObservePlayback(isPlaying func() bool) { t.sessions.isPlayingBack = isPlaying }
 
 // ReplayedEvents returns the number of events that BACK and Return have run again.
-func (hooks) ReplayedEvents(s *Sessions) uint64 { return s.numReplayedEvents }
+func (t Tooling) ReplayedEvents() uint64 { return t.sessions.numReplayedEvents }
 
 // DropSnapshots makes the next BACK or Return replay the run from its start, and undoes ExpectBack.
-func (hooks) DropSnapshots(s *Sessions) {
-	s.snapshots = snapshots{}
-	s.expectsBack = false
+func (t Tooling) DropSnapshots() {
+	t.sessions.snapshots = snapshots{}
+	t.sessions.expectsBack = false
 }
 
 // CanReturn reports whether Return and BACK are available.
-func (hooks) CanReturn(s *Sessions) bool {
+func (t Tooling) CanReturn() bool {
+	s := t.sessions
 	return s.dir == nil && !s.journal.Dropped && s.enlisted.checkReplay() == nil
 }
 

@@ -9,7 +9,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
-	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/text/phrase"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
@@ -47,7 +46,7 @@ func syntaxError(s *Sessions, c *client, e *lang.Error) *Error {
 	err := errs.New(e.Code, "%s", message)
 	err.State = e.State
 	invalid := lang.Invalid{Err: e}
-	if failsTxn := c.Txn != nil && c.isPostgres(&s.settings) && isSQL(invalid); failsTxn {
+	if failsTxn := c.Txn != nil && s.isPostgres() && isSQL(invalid); failsTxn {
 		return err
 	}
 	line := s.line.rejected
@@ -200,7 +199,7 @@ func (cs *clientSet) explainTxnID(c *client, e *lang.Error) (message string, _ g
 			meant = holder.Name + ": " + meant
 		}
 		return fmt.Sprintf("%s. To run it in %s, write %s", rule, holder.TxnName(), meant), guess{e.Meant, holder.Name}
-	case lang.Internal(hooktype.Key{}).IsTxnUncertain(e):
+	case e.IsTxnUncertain():
 		return e.Message, guess{}
 	case c.Txn != nil:
 		return fmt.Sprintf("%s, and %s is not open. To run it in %s, write %s",

@@ -73,36 +73,38 @@ func (cs *clientSet) explainTxnIDToTerminal(c *client, e *lang.Error) string {
 }
 
 // MarkTerminal makes a session that of a terminal.
-func (hooks) MarkTerminal(s *Sessions, name string) {
-	c := s.clients.find(name)
+func (t Tooling) MarkTerminal(name string) {
+	c := t.sessions.clients.find(name)
 	c.terminal = &terminalState{current: c}
 }
 
 // TerminalOf returns the name of the terminal that has begun a transaction, or "" if no terminal has.
-func (hooks) TerminalOf(s *Sessions, txn uint64) string {
-	if c := s.clients.find(s.Owner(txn)); c != nil && c.terminal != nil {
+func (t Tooling) TerminalOf(txn uint64) string {
+	if c := t.sessions.clients.find(t.sessions.Owner(txn)); c != nil && c.terminal != nil {
 		return c.Name
 	}
 	return ""
 }
 
 // AsTerminal calls run while a terminal is the current session.
-func (hooks) AsTerminal(s *Sessions, name string, run func()) {
-	t := s.clients.find(name).terminal
-	t.swap(s)
-	defer t.swap(s)
+func (t Tooling) AsTerminal(name string, run func()) {
+	s := t.sessions
+	terminal := s.clients.find(name).terminal
+	terminal.swap(s)
+	defer terminal.swap(s)
 	run()
 }
 
 // TerminalLine is Line for a terminal. Other sessions may run during a call of run, so run must use AsTerminal for
 // its statement, and must report whether that has failed, even if only after a wait.
-func (h hooks) TerminalLine(s *Sessions, name string, stmts []lang.Statement,
+func (t Tooling) TerminalLine(name string, stmts []lang.Statement,
 	run func(rest []lang.Statement) (hasFailed, more bool)) (skipped string) {
-	t := s.clients.find(name).terminal
-	h.AsTerminal(s, name, func() {
+	s := t.sessions
+	terminal := s.clients.find(name).terminal
+	t.AsTerminal(name, func() {
 		skipped = s.Line(stmts, func(rest []lang.Statement) bool {
-			t.swap(s)
-			defer t.swap(s)
+			terminal.swap(s)
+			defer terminal.swap(s)
 			hasFailed, more := run(rest)
 			s.script.expectFailed = false
 			s.script.failedIn = ""
@@ -116,8 +118,8 @@ func (h hooks) TerminalLine(s *Sessions, name string, stmts []lang.Statement,
 }
 
 // WaitOf returns a result that says what the statement of a session is waiting for now, or nil.
-func (hooks) WaitOf(s *Sessions, name string) *Result {
-	w := s.clients.find(name).waiting()
+func (t Tooling) WaitOf(name string) *Result {
+	w := t.sessions.clients.find(name).waiting()
 	if w == nil {
 		return nil
 	}
@@ -126,26 +128,26 @@ func (hooks) WaitOf(s *Sessions, name string) *Result {
 	r.File = stmt.Interactive
 	r.WaitsFor = w.waitsFor()
 	if waitsForLock(&r) {
-		tellBlockers(s, &r)
+		tellBlockers(t.sessions, &r)
 	}
 	return &r
 }
 
 // DetachAdminOps lets the statement for which a session waits, such as RECOVER, continue in the background.
 // Unlike ROLLBACK, it leaves the session's transaction open. It returns the notes that say so.
-func (hooks) DetachAdminOps(s *Sessions, name string) (notes []string) {
-	call := &callState{client: s.clients.find(name)}
-	s.detachAdminOps(call)
+func (t Tooling) DetachAdminOps(name string) (notes []string) {
+	call := &callState{client: t.sessions.clients.find(name)}
+	t.sessions.detachAdminOps(call)
 	return call.Result.Notes
 }
 
 // TxnOptionsOf returns the options of a session's open transaction, or else those of an autocommit statement.
-func (hooks) TxnOptionsOf(s *Sessions, name string) engine.TxnOptions {
-	if c := s.clients.find(name); c.Txn != nil {
+func (t Tooling) TxnOptionsOf(name string) engine.TxnOptions {
+	if c := t.sessions.clients.find(name); c.Txn != nil {
 		return c.conn.Txn.Options
 	}
-	return s.settings.TxnOptions()
+	return t.sessions.settings.TxnOptions()
 }
 
 // OpsOf returns the operations of a statement on keys.
-func (hooks) OpsOf(st lang.Stmt) []engine.Op { return opsOf(st) }
+func OpsOf(st lang.Stmt) []engine.Op { return opsOf(st) }

@@ -10,7 +10,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/autocommit"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/engineapi/operation"
 	"conclave/internal/sessionapi/txnname"
@@ -107,7 +106,7 @@ func (c *client) begin(s *Sessions, o engine.TxnOptions) *Error {
 	c.Txn = txn
 	c.protocol = s.settings.Protocol
 	c.conn.Begin()
-	c.conn.Txn.ID, c.conn.Txn.Options, c.conn.Txn.Start = txn.ID(), o, s.sqlNow(c)
+	c.conn.Txn.ID, c.conn.Txn.Options, c.conn.Txn.Start = txn.ID(), o, s.sqlNow()
 	s.catalog.Begin(&c.conn.Txn)
 	s.recordOwner(&c.Client, txn)
 	return nil
@@ -141,7 +140,7 @@ func liveNode(s *Sessions, id lang.NodeID) (string, *Error) {
 	case s.cluster == nil:
 		return "", errs.New(errcode.NodeDown, "%s is down.", node)
 	}
-	return "", errs.WithAlternative(enginehook.Engine.CheckCoordinator(s.cluster, node), "begin on another node")
+	return "", errs.WithAlternative(s.cluster.Tooling().CheckCoordinator(node), "begin on another node")
 }
 
 // runData runs a read or write, in the open transaction or in autocommit mode.
@@ -308,7 +307,7 @@ func (s *Sessions) takeResult(c *client, r *Result, ticket Ticket) (done bool, e
 		return true, err.Advise("Nothing has changed.")
 	}
 	// In the postgres dialect, any error fails the transaction.
-	if err.Code == errcode.Locked && c.Txn != nil && c.isPostgres(&s.settings) {
+	if err.Code == errcode.Locked && c.Txn != nil && s.isPostgres() {
 		return true, err.Advise("%s has failed: %s", txnname.ID(ownTxnName(r)), s.recoveryAdvice(c))
 	}
 	addAdvice(err, r, auto, c.conn.HasFailed())
@@ -342,7 +341,7 @@ func (s *Sessions) applyResult(c *client, r *Result, outcome *engine.Result, aut
 		return
 	}
 	if len(c.enlisted) > 0 {
-		c.enlisted = c.enlisted.after(r.Stmt, c.isPostgres(&s.settings))
+		c.enlisted = c.enlisted.after(r.Stmt, s.isPostgres())
 	}
 	fillValues(r, outcome)
 	if auto {

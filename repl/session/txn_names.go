@@ -40,7 +40,7 @@ func (s *Sessions) txnName(txn uint64) txnname.Name {
 }
 
 // TxnNamer returns the function that names transactions for people.
-func (hooks) TxnNamer(s *Sessions) txnname.Namer { return s.txnName }
+func (t Tooling) TxnNamer() txnname.Namer { return t.sessions.txnName }
 
 // usesSessionNames reports whether the sentences of r name transactions as PLAY's schedule does.
 func usesSessionNames(r *Result) bool {

@@ -7,7 +7,8 @@ const lostWorkNote = "your earlier work is discarded, and no journal is kept tha
 
 // HasUnsavedWork reports whether the cluster has changes that no file holds. Without a journal,
 // nothing can be saved, so any data counts.
-func (hooks) HasUnsavedWork(s *Sessions) bool {
+func (t Tooling) HasUnsavedWork() bool {
+	s := t.sessions
 	switch {
 	case s.external != nil || s.dir != nil:
 		return false

@@ -98,7 +98,9 @@ type Standing struct {
 func (s *Sessions) Standing() Standing { return s.standingOf(s.clients.current) }
 
 // StandingOf returns the status of a session.
-func (hooks) StandingOf(s *Sessions, name string) Standing { return s.standingOf(s.clients.find(name)) }
+func (t Tooling) StandingOf(name string) Standing {
+	return t.sessions.standingOf(t.sessions.clients.find(name))
+}
 
 func (s *Sessions) standingOf(c *client) Standing {
 	st := Standing{
@@ -163,4 +165,4 @@ func (s *Sessions) Owner(txn uint64) string {
 func (s *Sessions) DeadNodes() []string { return inspect.DeadNodes(s.store) }
 
 // AssignsTxnDefaults reports whether a SET assigns the commit protocol, the isolation level or the mode.
-func (hooks) AssignsTxnDefaults(st lang.Set) bool { return len(settings.TxnDefaultsAssignedBy(st)) > 0 }
+func AssignsTxnDefaults(st lang.Set) bool { return len(settings.TxnDefaultsAssignedBy(st)) > 0 }

@@ -21,7 +21,7 @@ func TestViewsOfTheSessions(t *testing.T) {
 		return strings.Join(rows, ", ")
 	}
 	lastStep := func(s *Sessions) any {
-		entries := internal.Playing(s).Entries
+		entries := s.Tooling().Playing().Entries
 		return entries[len(entries)-1].Failure
 	}
 	stepping := func(s *Sessions) any { return s.Stepping() }
@@ -42,7 +42,7 @@ func TestViewsOfTheSessions(t *testing.T) {
 				return txns
 			}, "[3 5]"},
 		{"a failed transaction has no keepalive to wait for", "SET dialect postgres; a: BEGIN; SELECT 1/0;\nb: BEGIN; KILL a; KILL b",
-			func(s *Sessions) any { return internal.Keepalives(s) }, "map[2:10s]"},
+			func(s *Sessions) any { return s.Tooling().Keepalives() }, "map[2:10s]"},
 		{"a deferred statement has the time at which it ran", "a: BEGIN; LOCK x; b: PUT x 1; AFTER 1s GET y; ADVANCE 3s; a: COMMIT",
 			func(s *Sessions) any { return s.Fired()[0].Time }, "3s"},
 		{"a session lists all its waits", "CLUSTER REPLICAS 3; AUTO OFF; GET k; LEAD z ON n1",

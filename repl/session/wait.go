@@ -8,9 +8,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
-	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/sessionapi/waitfor"
 	"conclave/internal/text/phrase"
@@ -74,14 +72,14 @@ func (c waitCause) Named(names txnname.Namer) string {
 	if c.request != nil {
 		return waitfor.Describe(c.request, names.Short)
 	}
-	return cmp.Or(c.outage, explain.Internal(hooktype.Key{}).WaitNamed(c.on, names))
+	return cmp.Or(c.outage, explain.WaitNamed(c.on, names))
 }
 
 // cause returns what the statement waits for now. cluster is nil on an external store.
 func (w *wait) cause(cluster *engine.Cluster) waitCause {
 	c := waitCause{on: *w.waitsFor()}
 	if txn := w.ticket.Txn(); cluster != nil && txn != nil && c.on.Reason == view.WaitLock {
-		c.request = waitfor.Find(enginehook.Engine.WaitsOf(cluster, txn.ID()), phrase.Txn(txn.ID()), c.on.Key)
+		c.request = waitfor.Find(cluster.Tooling().WaitsOf(txn.ID()), phrase.Txn(txn.ID()), c.on.Key)
 	}
 	if c.on.Reason == view.WaitRetry {
 		c.outage = describeOutage(w.plan(cluster))

@@ -2,7 +2,6 @@ package session
 
 import (
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/operation"
 	"conclave/repl/internal/trait"
 	"conclave/repl/internal/warning"
@@ -78,5 +77,5 @@ func (c *client) firstBufferedWrite(from string) (_ view.Write, exists bool) {
 	if !isSimulated {
 		return view.Write{}, false
 	}
-	return enginehook.Engine.FirstBufferedWrite(txn.Txn, from)
+	return txn.Txn.FirstBufferedWrite(from)
 }

@@ -31,7 +31,7 @@ func (u *typist) enter(paste int, lines ...string) {
 	u.output = ""
 	u.warnings = nil
 	u.fix = ""
-	hooks{}.SetPaste(u.sess, paste)
+	u.sess.Tooling().SetPaste(paste)
 	for _, line := range lines {
 		stmts, _ := lang.ParseLine(line, 1)
 		u.run(stmts)

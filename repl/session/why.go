@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"conclave/internal/engineapi/errcode"
-	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol/repair"
 	"conclave/internal/sessionapi/txnname"
@@ -115,10 +114,10 @@ func explainIdleTxn(s *Sessions, r *Result, txn uint64) {
 	c := s.clients.find(s.Owner(txn))
 	isOpen := c != nil && c.Txn != nil && c.Txn.ID() == txn
 	if isOpen && c.survived.txn != r.Subject && !c.conn.HasFailed() {
-		explain.Internal(hooktype.Key{}).MarkWithoutError(world, txn)
+		world.MarkWithoutError(txn)
 	}
 	if c != nil && c.last != nil && c.last.Error != nil && c.last.Txn == r.Subject {
-		explain.Internal(hooktype.Key{}).SetNeedOfError(world, txn, repair.Of(c.last.Error).Need)
+		world.SetNeedOfError(txn, repair.Of(c.last.Error).Need)
 	}
 	setExplanation(r, world.ExplainTransaction(txn))
 	if c == nil || c.survived.txn != r.Subject {
@@ -213,11 +212,11 @@ func (s *Sessions) explainer() *explain.World {
 	isPostgres := map[string]bool{}
 	for _, c := range s.clients.all {
 		world.Clients = append(world.Clients, c.explainView())
-		isPostgres[c.Name] = c.isPostgres(&s.settings)
+		isPostgres[c.Name] = s.isPostgres()
 	}
-	explain.Internal(hooktype.Key{}).SetRuleSettings(&world, s.settings.Engine().Deadlock, now.MaxOffset, isPostgres)
+	world.SetRuleSettings(s.settings.Engine().Deadlock, now.MaxOffset, isPostgres)
 	if s.isPlayingBack != nil && s.isPlayingBack() {
-		explain.Internal(hooktype.Key{}).MarkPlaybackPaused(&world)
+		world.MarkPlaybackPaused()
 	}
 	return &world
 }

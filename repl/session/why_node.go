@@ -7,7 +7,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/protocol/repair"
 	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
@@ -25,7 +24,7 @@ func explainNode(s *Sessions, call *callState, node view.Node) *Error {
 		}
 	} else {
 		r.Text = fmt.Sprintf("%s is %s, and no transaction is known to have used it.", node.Node, node.State)
-		plan := enginehook.Engine.PlanRepair(s.cluster, repair.Need{Coordinator: node.Node})
+		plan := s.cluster.Tooling().PlanRepair(repair.Need{Coordinator: node.Node})
 		if plan.IsImpossible() {
 			r.Text += " " + plan.Faults(repair.None)
 		} else if len(plan) > 0 {

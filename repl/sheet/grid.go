@@ -16,10 +16,6 @@ type (
 	Line = importer.Line
 	// Skipped is a skipped row and the reason for skipping it.
 	Skipped = importer.Skipped
-	// Left is the former name of Skipped.
-	//
-	// Deprecated: Use Skipped.
-	Left = importer.Skipped
 )
 
 // ReadGrid parses a file into cells. It uses only the Separator and Encoding options.

@@ -32,7 +32,7 @@ type backgroundQuery struct {
 
 // QueryBackground asks t for its background colour, and returns at once. If the terminal answers,
 // report is called on a new goroutine. The caller must hold the terminal's Keys.
-func (hooks) QueryBackground(t *Terminal, report func(isLight bool)) {
+func (t *Terminal) QueryBackground(report func(isLight bool)) {
 	if printsSequences(t.out) {
 		return
 	}

@@ -31,7 +31,7 @@ func TestBackgroundReplies(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				term := &Terminal{keys: slowKeyboard(c.delay, c.pieces...)}
 				reported := ""
-				hooks{}.QueryBackground(term, func(isLight bool) { reported += fmt.Sprint(isLight) })
+				term.QueryBackground(func(isLight bool) { reported += fmt.Sprint(isLight) })
 				input := read(term.keys)
 				synctest.Wait()
 				if input != "ab" || reported != c.isLight {
@@ -50,7 +50,7 @@ func TestCloseWaitsOnlyWhileAReplyIsDue(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			term := &Terminal{keys: slowKeyboard(delay, "a"+reply, "b"), modes: &modes{}}
 			start := time.Now()
-			hooks{}.QueryBackground(term, func(bool) {})
+			term.QueryBackground(func(bool) {})
 			term.Close()
 			waited := time.Since(start)
 			if input := promptInput(term.keys); waited != want || input != "ab" {
@@ -65,7 +65,7 @@ func TestReleaseLeavesNoReplyForTheShell(t *testing.T) {
 		k := slowKeyboard(time.Second, whiteReply+attributesReply)
 		term := &Terminal{keys: k, modes: &modes{plain: true}}
 		_, release := term.Keys()
-		hooks{}.QueryBackground(term, func(bool) {})
+		term.QueryBackground(func(bool) {})
 		release()
 		if rest, _ := io.ReadAll(k.src); len(rest) > 0 {
 			t.Errorf("the shell reads %q", rest)

@@ -67,10 +67,10 @@ type inputLine struct {
 }
 
 // ReadInput is Terminal.ReadLine with all that is known of the line.
-func (hooks) ReadInput(t *Terminal, prompt string) (inputLine, error) { return t.readLine(prompt) }
+func (t *Terminal) ReadInput(prompt string) (inputLine, error) { return t.readLine(prompt) }
 
 // IgnoreTypedAheadSuspend makes the next ReadLine ignore any Ctrl-Z that has been pressed already.
-func (hooks) IgnoreTypedAheadSuspend(t *Terminal) { t.editor.ignoresSuspend = true }
+func (t *Terminal) IgnoreTypedAheadSuspend() { t.editor.ignoresSuspend = true }
 
 func (t *Terminal) readLine(prompt string) (line inputLine, err error) {
 	e := &t.editor

@@ -7,7 +7,7 @@ import (
 )
 
 // TakeRestOfPaste returns the lines that are left of the current bracketed paste, which ReadLine then does not see.
-func (hooks) TakeRestOfPaste(t *Terminal) []string {
+func (t *Terminal) TakeRestOfPaste() []string {
 	lines := t.keys.takeRestOfPaste()
 	lines[len(lines)-1] += t.editor.afterPaste
 	t.editor.afterPaste = ""
@@ -17,7 +17,7 @@ func (hooks) TakeRestOfPaste(t *Terminal) []string {
 // DiscardTypeahead completes the effect of Ctrl-C, which empties only the terminal's own queue. It drops the input
 // that was read together with the latest line, as a paste without brackets is. A bracketed paste is left to
 // TakeRestOfPaste.
-func (hooks) DiscardTypeahead(t *Terminal) {
+func (t *Terminal) DiscardTypeahead() {
 	k := t.keys
 	k.update(func() {
 		if !k.scan.pasting {

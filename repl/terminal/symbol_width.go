@@ -31,7 +31,7 @@ type widthQuery struct {
 // QuerySymbolWidth asks t whether it draws a symbol in one cell, and returns at once. If it does not,
 // reportWide is called on a new goroutine. The caller must hold the terminal's Keys, and the cursor's row
 // must be empty.
-func (hooks) QuerySymbolWidth(t *Terminal, reportWide func()) {
+func (t *Terminal) QuerySymbolWidth(reportWide func()) {
 	isFirst := false
 	t.keys.update(func() {
 		q := &t.keys.query

@@ -26,12 +26,12 @@ func TestSymbolWidthReplies(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				term := &Terminal{keys: slowKeyboard(c.delay, c.pieces...)}
 				numReports := 0
-				hooks{}.QuerySymbolWidth(term, func() { numReports++ })
-				hooks{}.QueryBackground(term, func(bool) {})
+				term.QuerySymbolWidth(func() { numReports++ })
+				term.QueryBackground(func(bool) {})
 				input := read(term.keys)
 				synctest.Wait()
 				// A second dashboard gets the answer too.
-				hooks{}.QuerySymbolWidth(term, func() { numReports++ })
+				term.QuerySymbolWidth(func() { numReports++ })
 				synctest.Wait()
 				if input != "ab" || (numReports == 2) != c.isWide || numReports == 1 {
 					t.Errorf("%s: the input is %q, after %d reports", c.name, input, numReports)
@@ -46,8 +46,8 @@ func TestKeyAfterTheRepliesIsNoReply(t *testing.T) {
 	for _, replies := range []string{narrowReply, attributesReply} {
 		synctest.Test(t, func(t *testing.T) {
 			term := &Terminal{keys: slowKeyboard(time.Second, replies, wideReply)}
-			hooks{}.QuerySymbolWidth(term, func() { t.Errorf("after %q, the key counts as a reply", replies) })
-			hooks{}.QueryBackground(term, func(bool) {})
+			term.QuerySymbolWidth(func() { t.Errorf("after %q, the key counts as a reply", replies) })
+			term.QueryBackground(func(bool) {})
 			dashboardInput(term.keys)
 		})
 	}
@@ -56,7 +56,7 @@ func TestKeyAfterTheRepliesIsNoReply(t *testing.T) {
 func TestUnansweredSymbolWidthDelaysNoExit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		term := &Terminal{keys: slowKeyboard(time.Hour, "a"), modes: &modes{}}
-		hooks{}.QuerySymbolWidth(term, func() {})
+		term.QuerySymbolWidth(func() {})
 		time.Sleep(widthTimeout)
 		start := time.Now()
 		term.Close()

@@ -1,7 +1,6 @@
 package drive
 
 import (
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sessionapi/play"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -241,7 +240,7 @@ func (d *Driver) endStepwise() {
 	}
 	d.active = nil
 	// Without the steps, a replay would stop waiting at another event.
-	_, hasStalled := enginehook.Engine.StallSince(d.sess.Cluster(), eventsBefore)
+	_, hasStalled := d.sess.Cluster().Tooling().StallSince(eventsBefore)
 	if stmt.interleaved || hasStalled {
 		return
 	}

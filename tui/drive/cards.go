@@ -7,7 +7,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/keyrange"
 	"conclave/internal/explain/recordtext"
 	"conclave/internal/explain/txntrace"
@@ -70,7 +69,7 @@ func (b *sceneBuilder) addCardDetails(s *scene.Scene) {
 		for _, p := range node.Phases {
 			c.Phase = detail.Phase{Role: p.Role, State: p.State, Tone: p.Tone}
 		}
-		c.WillVoteNo = enginehook.Engine.HasNoVote(b.c, summary.Node)
+		c.WillVoteNo = b.c.Tooling().HasNoVote(summary.Node)
 		c.Reason = b.whySubjectIsUnfinished(summary, c.Phase)
 		c.Service = b.subject.nonParticipantLabel(summary.Node)
 		c.LockUsers = lockUsers(summary)
@@ -95,7 +94,7 @@ func (b *sceneBuilder) nodeFacts(
 	facts := detail.NodeFacts{Phases: b.phases(summary), IsCoordinator: s.isCoordinatedBy(summary)}
 	facts.HasDiskFault = summary.Disk != ""
 	if summary.State == view.NodeDown {
-		facts.Restart = enginehook.Engine.PlanRepair(b.c, repair.Need{Coordinator: summary.Node}).Line()
+		facts.Restart = b.c.Tooling().PlanRepair(repair.Need{Coordinator: summary.Node}).Line()
 	}
 	ranges, isFormerLeader := b.rangesInTitle(summary)
 	facts.RangeStart = describeRangeStart(ranges)

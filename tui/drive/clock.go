@@ -9,9 +9,7 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/detail"
@@ -239,8 +237,8 @@ func progressOf(c *engine.Cluster) string {
 // pendingOf returns the cluster's pending work, with a timer for each crashed client, whose
 // transaction is aborted when its keepalive expires.
 func pendingOf(sess *session.Sessions) hooktype.Pending {
-	p := enginehook.Engine.Pending(sess.Cluster())
-	keepalives := sessionhook.Sessions.Keepalives(sess)
+	p := sess.Cluster().Tooling().Pending()
+	keepalives := sess.Tooling().Keepalives()
 	// The next step of PLAY comes before any timer.
 	if isBetweenScheduleSteps(sess) {
 		p.HasEvents = true

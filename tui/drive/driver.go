@@ -8,7 +8,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sessionapi/substitution"
 	"conclave/repl/lang"
 	"conclave/repl/load"
@@ -107,7 +106,7 @@ func New(sess *session.Sessions, script *Script) *Driver {
 	d.action.firstSeq = 1
 	d.script = script
 	d.cache.downSummaries = map[string]nodeSummary{}
-	d.adoptResults(sessionhook.Sessions.PromptResults(sess), sessionhook.Sessions.PromptJournalLens(sess))
+	d.adoptResults(sess.Tooling().PromptResults(), sess.Tooling().PromptJournalLens())
 	return d
 }
 
@@ -122,7 +121,7 @@ func (d *Driver) Load(script *Script) {
 	}
 	d.pushUndoAtStepStart()
 	d.selectedView = noViewSelected
-	sessionhook.Sessions.ForgetScript(d.sess)
+	d.sess.Tooling().ForgetScript()
 	// Clean only returns the statements.
 	for _, reset := range d.sess.Clean() {
 		d.execute(reset, standaloneStmt)
@@ -228,7 +227,7 @@ func (d *Driver) execute(st lang.Statement, kind stmtKind) {
 // executeControl runs one of the driver's own statements: AUTO, STEP or ADVANCE.
 func (d *Driver) executeControl(st lang.Stmt) {
 	// Several drivers may read the same sessions, but only one controls their events.
-	sessionhook.Sessions.ObservePlayback(d.sess, func() bool { return d.active != nil })
+	d.sess.Tooling().ObservePlayback(func() bool { return d.active != nil })
 	kind := standaloneStmt
 	if d.active != nil {
 		kind = d.active.kind

@@ -12,7 +12,6 @@ import (
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
 	"conclave/internal/protocol"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
@@ -109,7 +108,7 @@ func (in *inspection) checkAccount() {
 // incompleteCommit returns what the sessions say of a transaction that has committed without a write.
 func (in *inspection) incompleteCommit(txn uint64) string {
 	hasCommitted := in.why(txn).account.State == txntrace.Committed
-	return onlyIf(hasCommitted, sessionhook.Sessions.IncompleteCommit(in.d.sess, txn))
+	return onlyIf(hasCommitted, in.d.sess.Tooling().IncompleteCommit(txn))
 }
 
 // wantEnding returns the alarm with the first sentence of WHY, or the zero value if it is not to be

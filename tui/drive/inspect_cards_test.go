@@ -9,7 +9,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/explain/recordtext"
 	"conclave/internal/protocol"
 	"conclave/internal/protocol/keyspan"
@@ -39,7 +38,7 @@ func (in *inspection) checkCards() {
 		Versions: min(max(36/len(names), 4), 12),
 	}
 	for i, name := range names {
-		node, checkpoint := enginehook.Engine.ReplicaSummary(in.c, name, limits)
+		node, checkpoint := in.c.Tooling().ReplicaSummary(name, limits)
 		in.records = append(in.records, node.Log...)
 		for _, v := range node.Keys {
 			in.keys[v.Key] = true
@@ -81,7 +80,7 @@ func (k *cardInspection) leads(r engine.RangeView) bool {
 
 func (k *cardInspection) checkTitle() {
 	var title, span string
-	siteKeys := enginehook.Engine.SiteKeys(k.c)
+	siteKeys := k.c.Tooling().SiteKeys()
 	isNamed := k.leads
 	isFormerLeader := k.c.Replicas() > 1 && !slices.ContainsFunc(k.c.RangeViews(), k.leads)
 	if isFormerLeader {
@@ -147,7 +146,7 @@ func (k *cardInspection) checkState() {
 	k.equal("the state", []any{k.got.State, k.got.Tone, k.got.Reason}, want)
 	k.equal("the unreachable nodes", k.card.Unreachable, unreachable)
 	k.equal("the armed crash points", k.got.Armed, k.node.Armed)
-	k.equal("will vote no", k.card.WillVoteNo, enginehook.Engine.HasNoVote(k.c, name))
+	k.equal("will vote no", k.card.WillVoteNo, k.c.Tooling().HasNoVote(name))
 	k.equal("is draining", k.got.Draining, !isOneOf(name, k.c.ActiveNodes()...))
 }
 

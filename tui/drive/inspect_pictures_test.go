@@ -13,7 +13,6 @@ import (
 	"conclave/internal/draw/timeline/txns"
 	"conclave/internal/protocol"
 	"conclave/internal/sessionapi/play"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sessionapi/waitfor"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
@@ -187,7 +186,7 @@ func (in *inspection) order() *session.Result {
 
 // shownPlay returns the PLAY that has not ended or has just ended, or the zero value.
 func (in *inspection) shownPlay() play.View {
-	v := sessionhook.Sessions.Playing(in.d.sess)
+	v := in.d.sess.Tooling().Playing()
 	return onlyIf(!v.IsOver || in.order() != nil, v)
 }
 

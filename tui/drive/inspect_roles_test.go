@@ -10,7 +10,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/draw/rafttable"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/explain/recordtext"
 	"conclave/internal/explain/txntrace"
@@ -223,7 +222,7 @@ func (k *cardInspection) involvement() involvement {
 		return v.ByRange[r.Range] != nil && (v.isAsked || v.ByRange[r.Range].IsVoter)
 	})
 	led := mapped(k.node.Ranges, func(r engine.RangeView) string { return r.Range })
-	for name, p := range enginehook.Engine.Progress(k.c, txn)[node] {
+	for name, p := range k.c.Tooling().Progress(txn)[node] {
 		v.progress = max(v.progress, onlyIf(!v.leads || isOneOf(name, led...), p))
 	}
 	return v

@@ -10,9 +10,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
 	"conclave/tui/internal/player"
@@ -30,7 +28,7 @@ func newStatusWatch() *statusWatch { return &statusWatch{timers: map[hooktype.Ti
 func (w *statusWatch) check(run *randomRun) {
 	run.readTrace()
 	c, status := run.d.sess.Cluster(), run.d.Player().Status()
-	pending := enginehook.Engine.Pending(c)
+	pending := c.Tooling().Pending()
 	if !run.d.UnderWay() {
 		run.equal("the timers while nothing plays", len(run.d.shownTimers()), 0)
 		if w.terms != nil && !status.NeedsTime {
@@ -47,7 +45,7 @@ func (w *statusWatch) check(run *randomRun) {
 	}
 	requests := where(c.Messages(), func(m engine.MessageView) bool {
 		return isOneOf(m.Kind, view.MsgPrepare, view.MsgOnePhase) &&
-			!enginehook.Engine.HasNoVote(c, m.To)
+			!c.Tooling().HasNoVote(m.To)
 	})
 	voters := mapped(requests, func(m engine.MessageView) string { return m.To })
 	run.equal("the nodes that can still vote no", status.Voters, voters)
@@ -165,7 +163,7 @@ func wantPartialSend(run *randomRun, node string) string {
 func (w *statusWatch) checkTimers(run *randomRun, pending hooktype.Pending) {
 	c, shown := run.d.sess.Cluster(), run.d.shownTimers()
 	for _, txn := range c.TxnViews() {
-		if deadline, ok := sessionhook.Sessions.Keepalives(run.d.sess)[txn.Txn]; ok {
+		if deadline, ok := run.d.sess.Tooling().Keepalives()[txn.Txn]; ok {
 			id := hooktype.TimerID{Node: txn.Coordinator, Purpose: "keepalive", Txn: txn.Txn}
 			timer := hooktype.Timer{TimerID: id, Deadline: int64(deadline), IsNeeded: true}
 			pending.Timers = append(pending.Timers, timer)

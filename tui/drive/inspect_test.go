@@ -11,7 +11,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/explain/sequence"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
@@ -106,7 +105,7 @@ func (in *inspection) checkOverlays() {
 	for _, name := range in.c.NodeNames() {
 		k := cardInspection{inspection: in}
 		limits := engine.SummaryLimits{Keys: 500, Versions: 500, Records: 2000}
-		k.node, _ = enginehook.Engine.ReplicaSummary(in.c, name, limits)
+		k.node, _ = in.c.Tooling().ReplicaSummary(name, limits)
 		keys, hidden := in.d.Keys(name)
 		k.equal("all keys", keys, mapped(k.node.Keys, k.wantKey))
 		log, before := in.d.Log(name)

@@ -6,7 +6,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/explain/sequence"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
@@ -49,7 +48,7 @@ func (b *sceneBuilder) diagram(txn uint64) *diagram.Diagram {
 // diagramOf returns the diagram of a transaction. Its records abridge long SQL rows as the cards do.
 func (d *Driver) diagramOf(txn uint64) *diagram.Diagram {
 	c := d.sess.Cluster()
-	trace := enginehook.Engine.TraceSinceBegin(c, txn)
+	trace := c.Tooling().TraceSinceBegin(txn)
 	for i := range trace {
 		v := &trace[i]
 		if v.Txn != txn || v.EventKind() != engine.TraceAppend {

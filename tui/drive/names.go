@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -18,11 +17,11 @@ import (
 // unless some session has a name of the same form, as in a textbook's schedule: the transaction of
 // session T1 is then called T1, whatever its ID (package txnname).
 
-func (d *Driver) namer() txnname.Namer { return sessionhook.Sessions.TxnNamer(d.sess) }
+func (d *Driver) namer() txnname.Namer { return d.sess.Tooling().TxnNamer() }
 
 // withTxnNames returns a result whose sentences have names in place of IDs.
 func (d *Driver) withTxnNames(r *session.Result) *session.Result {
-	return sessionhook.Sessions.WithTxnNames(d.sess, r)
+	return d.sess.Tooling().WithTxnNames(r)
 }
 
 // namedMessage returns the message of a script's failure with names in place of IDs. That message is, or

@@ -7,7 +7,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/keyrange"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
@@ -90,7 +89,7 @@ func (b *sceneBuilder) summary(name string) nodeSummary {
 	mayLackRecords := len(s.Log) < b.limits.Rows
 	if !isDown || hasRestarted || mayLackRecords {
 		// ReplicaSummary includes the keys of followers.
-		s.NodeSummary, s.checkpoint = enginehook.Engine.ReplicaSummary(b.c, name, limits)
+		s.NodeSummary, s.checkpoint = b.c.Tooling().ReplicaSummary(name, limits)
 	}
 	if isDown {
 		// A node's crash points and ranges can change while it is down.
@@ -269,7 +268,7 @@ func (b *sceneBuilder) rangesInTitle(summary *nodeSummary) (ranges []engine.Rang
 // textbook's example, each node has a few chosen keys (items) instead, and n1 only coordinates.
 func (b *sceneBuilder) setTitle(n *scene.Node, summary *nodeSummary) {
 	// siteKeys is nil unless this is a cluster of sites.
-	siteKeys := enginehook.Engine.SiteKeys(b.c)
+	siteKeys := b.c.Tooling().SiteKeys()
 	ranges, _ := b.rangesInTitle(summary)
 	var items []string
 	for _, key := range siteKeys {

@@ -8,7 +8,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
@@ -102,7 +101,7 @@ func (d *Driver) readKeys(node string, numVersions int) (*sceneBuilder, *nodeSum
 	limits := engine.SummaryLimits{Keys: maxKeys, Versions: numVersions, Records: maxRecentRecords}
 	var summary nodeSummary
 	// ReplicaSummary includes the keys of followers.
-	summary.NodeSummary, summary.checkpoint = enginehook.Engine.ReplicaSummary(c, node, limits)
+	summary.NodeSummary, summary.checkpoint = c.Tooling().ReplicaSummary(node, limits)
 	b := &sceneBuilder{
 		driver:          d,
 		c:               c,

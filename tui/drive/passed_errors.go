@@ -3,7 +3,6 @@ package drive
 import (
 	"slices"
 
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -22,7 +21,7 @@ func (d *Driver) errorAhead() *session.Failure {
 	if g.isCaption() {
 		return nil
 	}
-	return sessionhook.Sessions.PassedBefore(d.sess, d.script.stmts[g.stmt])
+	return d.sess.Tooling().PassedBefore(d.script.stmts[g.stmt])
 }
 
 // pauseAtErrors makes a step of the script end early before it passes an error, until restore is called.
@@ -40,8 +39,8 @@ func (d *Driver) adviceAfterStop() string {
 	}
 	// The sessions have counted the current statement.
 	rest := d.script.stmts[min(d.nextStmt+1, len(d.script.stmts)):]
-	sessionhook.Sessions.LeaveOut(d.sess, rest)
-	return lang.Escape(sessionhook.Sessions.ScriptReport(d.sess).StopSentences())
+	d.sess.Tooling().LeaveOut(rest)
+	return lang.Escape(d.sess.Tooling().ScriptReport().StopSentences())
 }
 
 // expectsError reports whether an EXPECT at or after the statement of r names the error of r.

@@ -7,7 +7,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/explain/recordtext"
 	"conclave/internal/explain/txntrace"
@@ -68,7 +67,7 @@ func (b *sceneBuilder) subjectOf(txn uint64) *subject {
 		isReplicated: b.c.Replicas() > 1,
 	}
 	if txn != 0 {
-		s.progress = enginehook.Engine.Progress(b.c, txn)
+		s.progress = b.c.Tooling().Progress(txn)
 	}
 	for _, e := range slices.Backward(s.Events) {
 		hasSameKey := func(other *txntrace.Event) bool { return other.Key() == e.Key() }

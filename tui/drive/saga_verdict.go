@@ -6,8 +6,6 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
@@ -26,7 +24,7 @@ func (sc *sceneCache) sagaOf(txn uint64) string {
 	}
 	return sc.derived.sagaNames.get(txn, func(uint64) string {
 		firstKey := ""
-		for _, e := range enginehook.Engine.TxnEvents(sc.cluster, txn) {
+		for _, e := range sc.cluster.Tooling().TxnEvents(txn) {
 			if e.Txn != txn || e.EventKind() != engine.TraceSubmit {
 				continue
 			}
@@ -43,11 +41,11 @@ func (sc *sceneCache) sagaOf(txn uint64) string {
 // sagaRunBy returns the saga to which a transaction belongs, or nil. A saga exists only once its
 // first transaction has committed.
 func (d *Driver) sagaRunBy(txn uint64) *sagaView {
-	if !sessionhook.Sessions.HasSagas(d.sess) {
+	if !d.sess.Tooling().HasSagas() {
 		// The trace need not be read.
 		return nil
 	}
-	snapshot, exists := sessionhook.Sessions.Saga(d.sess, d.cache.sagaOf(txn))
+	snapshot, exists := d.sess.Tooling().Saga(d.cache.sagaOf(txn))
 	if !exists {
 		return nil
 	}

@@ -8,7 +8,6 @@ import (
 
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/engineapi/keyrange"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/saga"
@@ -35,7 +34,7 @@ type sagaView struct {
 
 func (d *Driver) newSagaView(snapshot session.SagaView) *sagaView {
 	v := &sagaView{SagaView: snapshot}
-	v.isOverdue, v.isExpiryDisabled = sessionhook.Sessions.SagaExpiry(d.sess, snapshot)
+	v.isOverdue, v.isExpiryDisabled = d.sess.Tooling().SagaExpiry(snapshot)
 	return v
 }
 
@@ -52,7 +51,7 @@ func (d *Driver) currentSaga() *sagaView {
 	if isInStep {
 		return latest
 	}
-	sagas := sessionhook.Sessions.CurrentSagas(d.sess)
+	sagas := d.sess.Tooling().CurrentSagas()
 	for _, name := range d.recentSessions {
 		// The saga that has run last stays in view even if its client has crashed.
 		if latest != nil && latest.Owner == name {
@@ -90,7 +89,7 @@ func (b *sceneBuilder) addSagaView(s *scene.Scene) {
 		Tone: status.Tone(), Current: max(v.Standing-1, 0),
 	}
 	steps := sagaSteps(v)
-	for i, action := range sessionhook.Sessions.SagaActions(b.driver.sess, v.SagaView) {
+	for i, action := range b.driver.sess.Tooling().SagaActions(v.SagaView) {
 		steps[i].action = action
 	}
 	// The saga's record has only the steps that committed.
@@ -162,7 +161,7 @@ func (b *sceneBuilder) addSagasAndServices(list []sessionRow) []sessionRow {
 			fillServiceRow(&list[i], &v)
 		}
 	}
-	for _, v := range sessionhook.Sessions.CurrentSagas(b.driver.sess) {
+	for _, v := range b.driver.sess.Tooling().CurrentSagas() {
 		if i := indexOf(v.Owner); i >= 0 && len(list) < maxRows {
 			row := sagaRow(b.driver.newSagaView(v))
 			// The screen ranks rows by recent activity, and must keep the two together.

@@ -3,7 +3,6 @@ package drive
 import (
 	"strings"
 
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -19,7 +18,7 @@ func (d *Driver) firstDifference() *session.Failure {
 	if !d.Scripted() {
 		return nil
 	}
-	return sessionhook.Sessions.ScriptReport(d.sess).FirstDifference
+	return d.sess.Tooling().ScriptReport().FirstDifference
 }
 
 // shownFailure returns the failure that the screen reports, or nil. That of a saved run which has
@@ -36,6 +35,6 @@ func (d *Driver) differenceReport() string {
 	if d.shownFailure() == nil {
 		return ""
 	}
-	lines := sessionhook.Sessions.ScriptReport(d.sess).DescribeReplay(!d.Ended())
+	lines := d.sess.Tooling().ScriptReport().DescribeReplay(!d.Ended())
 	return lang.Escape(strings.Join(lines, " "))
 }

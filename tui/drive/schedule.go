@@ -8,7 +8,6 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sessionapi/play"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/detail"
@@ -29,7 +28,7 @@ func isScheduleStep(r *session.Result) bool { return r.By == play.By && r.Subjec
 // shownPlay returns the latest PLAY, or nil. When all its steps are finished, it is shown only
 // until another statement changes the cluster.
 func (d *Driver) shownPlay() *play.View {
-	v := sessionhook.Sessions.Playing(d.sess)
+	v := d.sess.Tooling().Playing()
 	// IsOver is also set if no PLAY has run.
 	if v.IsOver && d.lastPlayResult() == nil {
 		return nil

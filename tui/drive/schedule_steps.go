@@ -5,7 +5,6 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/sessionapi/play"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sessionapi/waitfor"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -37,7 +36,7 @@ const (
 // schedule, or defers that step because its transaction is waiting.
 func isBetweenScheduleSteps(sess *session.Sessions) bool {
 	// Next is the step's index in the schedule, or negative if no step is due.
-	nextStep := sessionhook.Sessions.Playing(sess).Next
+	nextStep := sess.Tooling().Playing().Next
 	return nextStep >= 0
 }
 
@@ -45,7 +44,7 @@ func isBetweenScheduleSteps(sess *session.Sessions) bool {
 // lasts only until a message arrives, and is no deadlock.
 func (s *scheduleStop) noteIfReached(sess *session.Sessions) {
 	hadCycle := s.hasCycle
-	v := sessionhook.Sessions.Playing(sess)
+	v := sess.Tooling().Playing()
 	s.hasCycle = v.Policy == engine.DetectDeadlocks && waitfor.HasCycle(sess.Cluster().Waits())
 	s.isReached = isBetweenScheduleSteps(sess) || (s.hasCycle && !hadCycle)
 }

@@ -8,7 +8,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/explain/recordtext"
 	"conclave/internal/protocol/timestamp"
 	"conclave/tui/internal/listsearch"
@@ -29,7 +28,7 @@ const maxWholeRecordLen, maxWholeKeyVersions = 800, 10
 // nodeList returns an empty list with the state of a node.
 func (d *Driver) nodeList(node string) listsearch.List {
 	c := d.sess.Cluster()
-	summary, checkpoint := enginehook.Engine.ReplicaSummary(c, node, engine.SummaryLimits{})
+	summary, checkpoint := c.Tooling().ReplicaSummary(node, engine.SummaryLimits{})
 	return listsearch.List{
 		IsNodeDown:    summary.State == view.NodeDown,
 		IsNodeMissing: !slices.Contains(c.NodeNames(), node),
@@ -70,7 +69,7 @@ func addOmittedWrites(c *engine.Cluster, node string, log []engine.RecordView) {
 	if first < 0 {
 		return
 	}
-	for lsn, writes := range enginehook.Engine.LongWriteSets(c, node, log[first].LSN) {
+	for lsn, writes := range c.Tooling().LongWriteSets(node, log[first].LSN) {
 		log[lsn-log[0].LSN].Payload.Writes = writes
 	}
 }
@@ -118,11 +117,11 @@ func (p linePlayer) SearchKeys(node string, q listsearch.Query) listsearch.List 
 		names = append(names, k.Key)
 		isListed[k.Key] = true
 	}
-	others := slices.DeleteFunc(enginehook.Engine.KeyNames(b.c, node), func(key string) bool { return isListed[key] })
+	others := slices.DeleteFunc(b.c.Tooling().KeyNames(node), func(key string) bool { return isListed[key] })
 	// A batch bounds the memory, and the locks that sceneBuilder.key searches.
 	const batchLen = 256
 	for batch := range slices.Chunk(append(names, others...), batchLen) {
-		summary.Keys, summary.Locks = enginehook.Engine.KeysByName(b.c, node, batch)
+		summary.Keys, summary.Locks = b.c.Tooling().KeysByName(node, batch)
 		for i := range summary.Keys {
 			k := b.key(&summary.Keys[i], summary)
 			texts := keyHead(&k)

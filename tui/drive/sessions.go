@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"conclave/engine/view"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sessionapi/waitfor"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -111,7 +110,7 @@ func (b *sceneBuilder) session(c *session.ClientView) sessionRow {
 // answerOfWait is formatWait, except for a retry that needs more than a RECOVER. It then names the repair.
 func (b *sceneBuilder) answerOfWait(sessionName string, wait *view.Wait) string {
 	if wait.Reason == view.WaitRetry {
-		plan := sessionhook.Sessions.PlanOfWait(b.driver.sess, sessionName)
+		plan := b.driver.sess.Tooling().PlanOfWait(sessionName)
 		if plan.Line() != "" && !plan.IsOnlyRecovery() {
 			return "waits for " + plan.Line()
 		}
@@ -122,7 +121,7 @@ func (b *sceneBuilder) answerOfWait(sessionName string, wait *view.Wait) string 
 // nameWithTerminal is like name, but adds the terminal that has begun the transaction, as in "T1 of ann".
 // The row of that terminal may not be on the screen.
 func (b *sceneBuilder) nameWithTerminal(txn uint64) string {
-	return phrase.TxnOf(b.name(txn), sanitize(sessionhook.Sessions.TerminalOf(b.driver.sess, txn)))
+	return phrase.TxnOf(b.name(txn), sanitize(b.driver.sess.Tooling().TerminalOf(txn)))
 }
 
 const maxRecentSessions = 16

@@ -9,8 +9,8 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/protocol"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
+	"conclave/repl/session"
 	"conclave/tui/internal/detail"
 	"conclave/tui/internal/focus"
 	"conclave/tui/scene"
@@ -69,7 +69,7 @@ func (b *sceneBuilder) hasNewerDefaults(txn uint64) bool {
 	for i, r := range slices.Backward(d.recentResults) {
 		set, isSet := r.Stmt.(lang.Set)
 		switch {
-		case isSet && r.Error == nil && sessionhook.Sessions.AssignsTxnDefaults(set):
+		case isSet && r.Error == nil && session.AssignsTxnDefaults(set):
 			isInStep := i >= len(d.recentResults)-d.numStepResults
 			isOver := b.txnView(txn).Txn == 0 && !b.hasEventInStep(txn)
 			return isInStep || isOver

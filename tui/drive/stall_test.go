@@ -5,8 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/engineapi/enginehook"
-	"conclave/internal/sessionapi/sessionhook"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/repl/session"
 )
 
@@ -15,7 +14,7 @@ const fastClock = "CLUSTER REPLICAS 3; SET sync 50ms; CLOCK n1 RATE 1000%; KILL 
 	"PUT mia 1 => ERROR UNAVAILABLE"
 
 func newImpatientDriver(t *testing.T) *Driver {
-	config := sessionhook.Sessions.WithTuning(session.Config{}, enginehook.Tuning{StallEvents: 5000})
+	config := session.Config{}.WithTuning(hooktype.Tuning{StallEvents: 5000})
 	s, err := session.New(config)
 	if err != nil {
 		t.Fatal(err)

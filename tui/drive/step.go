@@ -2,7 +2,6 @@ package drive
 
 import (
 	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sessionapi/substitution"
 	"conclave/repl/lang"
 )
@@ -179,14 +178,14 @@ func (d *Driver) runTo(to int) {
 // point that was never reached.
 func (d *Driver) checkEnd() {
 	if d.script.isSaved() {
-		sessionhook.Sessions.EndScript(d.sess, hooktype.UserFollows)
+		d.sess.Tooling().EndScript(hooktype.UserFollows)
 		// A difference has just halted the sessions, but the user may continue.
 		d.setErrorPolicy(standaloneStmt)
 	}
 	if d.firstDifference() != nil {
 		return
 	}
-	sessionhook.Sessions.PassOpenErrors(d.sess)
+	d.sess.Tooling().PassOpenErrors()
 	// Pending returns the failures that the end of the input would cause.
 	for _, failure := range d.sess.Pending() {
 		if failure.File == d.script.Name {

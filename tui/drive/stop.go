@@ -6,10 +6,8 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/explain/stop"
 	"conclave/internal/explain/txntrace"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/tui/internal/detail"
@@ -147,7 +145,7 @@ func (b *sceneBuilder) describeBreakpoint() []string {
 // Status tells the dashboard where playback is, and which keys apply.
 func (p linePlayer) Status() (s player.Status) {
 	d := p.d
-	s.CanGoBack = sessionhook.Sessions.CanReturn(d.sess)
+	s.CanGoBack = d.sess.Tooling().CanReturn()
 	s.HasCommit = d.hasTypedCommit()
 	s.IsRevisit = d.isRevisiting()
 	if s.IsRevisit {
@@ -196,7 +194,7 @@ func (p linePlayer) Status() (s player.Status) {
 func votersOf(c *engine.Cluster) (nodes []string) {
 	for _, m := range c.Messages() {
 		isRequest := m.Kind == view.MsgPrepare || m.Kind == view.MsgOnePhase
-		if isRequest && !enginehook.Engine.HasNoVote(c, m.To) {
+		if isRequest && !c.Tooling().HasNoVote(m.To) {
 			nodes = append(nodes, m.To)
 		}
 	}

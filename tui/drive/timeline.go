@@ -8,7 +8,6 @@ import (
 	"conclave/engine/view"
 	"conclave/internal/draw/timeline"
 	"conclave/internal/draw/timeline/txns"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/text/phrase"
 	"conclave/tui/scene"
 )
@@ -154,6 +153,6 @@ func (b *sceneBuilder) noteLostStarts(t *timeline.Timeline, missing []uint64) {
 // readRun returns the transactions that begin in the last n events that a timeline uses, and whether the
 // trace still has every event. history may be nil.
 func (b *sceneBuilder) readRun(n int, history *engine.History) (run *txns.Run, isTraceWhole bool) {
-	events, isTraceWhole := enginehook.Engine.TraceOfKinds(b.c, n, txns.Kinds, txns.RepeatedKinds)
+	events, isTraceWhole := b.c.Tooling().TraceOfKinds(n, txns.Kinds, txns.RepeatedKinds)
 	return txns.Read(events, history, b.driver.sess.Owner, b.driver.namer()), isTraceWhole
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -298,7 +297,7 @@ func (p linePlayer) runAtOnce(stmt *activeStmt, entry *undoEntry) {
 		// Only the commit of a steppable statement can be revisited.
 		d.revisit.trackLatestCommit(d.sess.Cluster(), stmt, start)
 	case isA[lang.Back](st.Node):
-		kept := sessionhook.Sessions.EntriesKept(d.sess, entry.journalPos)
+		kept := d.sess.Tooling().EntriesKept(entry.journalPos)
 		if hasUndoneEntries := kept < entry.journalLen; hasUndoneEntries {
 			// A BACK that creates its session adds an entry, which its result has counted as kept.
 			d.resultLog = d.resultLog.Truncate(kept)
@@ -422,7 +421,7 @@ func (p *activeResult) track(r *session.Result, stmt *activeStmt) {
 func (p linePlayer) runRest(stmt *activeStmt) {
 	line := stmt.line.withRemaining(stmt.line.stmts[1:])
 	failedIn := p.d.activeResult.failedIn
-	skipped := sessionhook.Sessions.SkipAfterFailure(p.d.sess, failedIn, line.stmts)
+	skipped := p.d.sess.Tooling().SkipAfterFailure(failedIn, line.stmts)
 	if skipped == "" {
 		skipped = p.run(line)
 	}

@@ -8,7 +8,6 @@ import (
 	"conclave/internal/explain/txntrace"
 	"conclave/internal/explain/why"
 	"conclave/internal/sessionapi/prompt"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -65,25 +64,25 @@ func (d *Driver) beginLine(paste int) {
 	if paste == 0 || paste != d.paste {
 		d.warnings = warningLog{}
 		// The line in flight, which may have yet to finish, is no part of a new paste.
-		sessionhook.Sessions.SetPaste(d.sess, 0)
+		d.sess.Tooling().SetPaste(0)
 	}
 	d.paste = paste
 }
 
 // RefusePaste implements player.PasteRefuser.
 func (p linePlayer) RefusePaste(stmts []lang.Statement) {
-	sessionhook.Sessions.RefusePaste(p.d.sess, stmts)
+	p.d.sess.Tooling().RefusePaste(stmts)
 	p.d.fix = ""
 	p.d.version++
 }
 
 // enterPasted runs a line of a paste at once, unless the paste has stopped.
 func (d *Driver) enterPasted(stmts []lang.Statement) (skipped string) {
-	sessionhook.Sessions.SetPaste(d.sess, d.paste)
+	d.sess.Tooling().SetPaste(d.paste)
 	d.isPasting = d.paste != 0
 	skipped = d.runLineAtOnce(stmts)
 	d.isPasting = false
-	if !sessionhook.Sessions.HasPasteStopped(d.sess) {
+	if !d.sess.Tooling().HasPasteStopped() {
 		return skipped
 	}
 	d.warnings.pasteStop = lang.Escape(skipped)
@@ -122,15 +121,15 @@ func (b *sceneBuilder) addWarnings(s *scene.Scene) {
 		list = append(list, d.stopAdvice)
 	} else if d.warnings.pasteStop != "" {
 		list = append(list, d.warnings.pasteStop)
-	} else if _, reminder := sessionhook.Sessions.IncompleteTxn(d.sess); reminder != "" {
+	} else if _, reminder := d.sess.Tooling().IncompleteTxn(); reminder != "" {
 		list = append(list, lang.Escape(reminder))
 	}
 	facts := detail.FactsOf(&s.Step)
 	facts.Warnings = list
 	facts.Fix = lang.Escape(d.fix)
 	if hasScriptEnded := d.Ended() || d.failed != nil; hasScriptEnded && !d.intervened {
-		facts.Hint = lang.Escape(sessionhook.Sessions.PlacementHint(d.sess))
-		facts.AdvisedCluster = lang.Escape(sessionhook.Sessions.AdvisedCluster(d.sess))
+		facts.Hint = lang.Escape(d.sess.Tooling().PlacementHint())
+		facts.AdvisedCluster = lang.Escape(d.sess.Tooling().AdvisedCluster())
 	}
 }
 
@@ -140,7 +139,7 @@ func (b *sceneBuilder) hasReminder(r *session.Result) bool {
 	if !isWrite || r.Error == nil || r.Error.Code == errcode.Busy {
 		return false
 	}
-	txn, _ := sessionhook.Sessions.IncompleteTxn(b.driver.sess)
+	txn, _ := b.driver.sess.Tooling().IncompleteTxn()
 	return txn != "" && txn == r.Txn
 }
 
@@ -149,5 +148,5 @@ func (b *sceneBuilder) incompleteCommit(a *why.Account) string {
 	if a.State != txntrace.Committed {
 		return ""
 	}
-	return sessionhook.Sessions.IncompleteCommit(b.driver.sess, a.Txn)
+	return b.driver.sess.Tooling().IncompleteCommit(a.Txn)
 }

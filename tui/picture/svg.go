@@ -5,7 +5,6 @@ import (
 	"image"
 	"strings"
 
-	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
 	"conclave/tui/style"
@@ -24,7 +23,7 @@ const (
 func SVG(c *canvas.Canvas, st *style.Styles, title string) string {
 	// Use full colour, whatever the terminal supports.
 	isLight := st.Paper == style.New("light", style.True).Paper
-	st = style.Internal(hooktype.Key{}).NewForBackground(st.Name, style.True, isLight)
+	st = style.NewForBackground(st.Name, style.True, isLight)
 	p := &painter{
 		st:       st,
 		paths:    map[pathKey]*strings.Builder{},

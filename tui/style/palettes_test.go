@@ -95,7 +95,7 @@ func TestLinesOfTheLargeThemeReachThreeToOne(t *testing.T) {
 				}
 			}
 		}
-		if open := (hooks{}).NewWithAttributes("large", NoColour, isLight).Open(Line); open != "" {
+		if open := NewWithAttributes("large", NoColour, isLight).Open(Line); open != "" {
 			t.Errorf("without colour, a line is %q", open)
 		}
 	}

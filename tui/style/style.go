@@ -33,7 +33,7 @@ const (
 )
 
 // StrongGood returns the ink that is Good in bold.
-func (hooks) StrongGood() Ink { return strongGood }
+func StrongGood() Ink { return strongGood }
 
 // Profile is the colour depth of a terminal.
 type Profile uint8
@@ -86,13 +86,13 @@ type Styles struct {
 func New(name string, profile Profile) *Styles { return newStyles(name, profile, false) }
 
 // NewForBackground is New for a known background, on which the colours of the large theme depend.
-func (hooks) NewForBackground(name string, profile Profile, isLight bool) *Styles {
+func NewForBackground(name string, profile Profile, isLight bool) *Styles {
 	return newStyles(name, profile, isLight)
 }
 
 // NewWithAttributes is like NewForBackground. But where that has no escape sequences, for lack of
 // colour, it has those of bold, faint and reverse video.
-func (hooks) NewWithAttributes(name string, profile Profile, isLight bool) *Styles {
+func NewWithAttributes(name string, profile Profile, isLight bool) *Styles {
 	st := newStyles(name, profile, isLight)
 	if profile != NoColour && st.Name != "plain" {
 		return st

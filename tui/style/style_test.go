@@ -105,14 +105,14 @@ func TestAttributesWithoutColour(t *testing.T) {
 		BandDoubt: band, BandBad: band, BandAccent: band, BandGood: band, strongGood: bold,
 	}
 	for name, profile := range map[string]Profile{"dark": NoColour, "light": NoColour, "plain": True} {
-		st := hooks{}.NewWithAttributes(name, profile, false)
+		st := NewWithAttributes(name, profile, false)
 		for i := range numInks {
 			if st.Open(i) != want[i] || st.Ground(i) != isBand(i) {
 				t.Errorf("%s, style %d: got %q and ground %t, want %q", name, i, st.Open(i), st.Ground(i), want[i])
 			}
 		}
 	}
-	if st := (hooks{}).NewWithAttributes("dark", Many, false); *st != *New("dark", Many) {
+	if st := NewWithAttributes("dark", Many, false); *st != *New("dark", Many) {
 		t.Error("a theme with colours has changed")
 	}
 }

@@ -84,7 +84,7 @@ func TestVerdictIgnoresAHeuristicDecision(t *testing.T) {
 		if verdict != view.DecisionAbort || decision != view.DecisionUndecided {
 			t.Errorf("commit %t: the verdict is %s, and the primary says %s", commit, verdict, decision)
 		}
-		if got := engine.Internal(hooktype.Key{}).Progress(c, 1)["n1"]["r1"]; got != progress {
+		if got := c.Tooling().Progress(1)["n1"]["r1"]; got != progress {
 			t.Errorf("commit %t: the progress of n1 is %d, want %d", commit, got, progress)
 		}
 	}

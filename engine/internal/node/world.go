@@ -35,7 +35,7 @@ type World struct {
 	// crash. TailCuts records its choices for SeedForCuts.
 	ChooseTail func(unsynced int) (kept int)
 	TailCuts   []TailCut
-	Reductions Reductions // set by the model checker
+	Reductions hooktype.Reductions // set by the model checker
 
 	// The exported methods of the embedded parts are part of World's API.
 	routes     // the host that serves each range

@@ -8,7 +8,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/enginetest"
-	"conclave/internal/engineapi/enginehook"
 )
 
 const ms = time.Millisecond
@@ -119,7 +118,7 @@ func TestAdvanceIfIdle(t *testing.T) {
 		if test.alarm > 0 {
 			r.SetAlarm(engine.Alarm{Listener: r, At: int64(test.alarm)})
 		}
-		enginehook.Engine.AdvanceIfIdle(r.Cluster, test.by)
+		r.Cluster.Tooling().AdvanceIfIdle(test.by)
 		if got := r.state(); got != test.want {
 			t.Errorf("%s: the read is %s, want %s", test.rule, got, test.want)
 		}

@@ -8,13 +8,13 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/enginetest"
-	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/engineapi/hooktype"
 )
 
 // electingCluster returns a cluster in which a write of zoe starts elections that never end.
 func electingCluster(t *testing.T, stallEvents uint64) *engine.Cluster {
 	c := enginetest.Cluster(t, engine.Options{Replicas: 3, Settings: engine.Settings{Sync: 50 * time.Millisecond}})
-	enginehook.Engine.Tune(c, enginehook.Tuning{StallEvents: stallEvents})
+	c.Tooling().Tune(hooktype.Tuning{StallEvents: stallEvents})
 	enginetest.Must(t, c.SetClock("n1", 0, 1000))
 	enginetest.Must(t, c.Kill("n2"))
 	return c
@@ -68,7 +68,7 @@ func TestUpdateReturnsDuringEndlessElections(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if _, hasStalled := enginehook.Engine.StallSince(c, 0); !hasStalled || numFailures == 0 {
+			if _, hasStalled := c.Tooling().StallSince(0); !hasStalled || numFailures == 0 {
 				t.Errorf("stalled: %v, with %d failures", hasStalled, numFailures)
 			}
 			enginetest.Must(t, c.SetClock("n1", 0, 100))

@@ -14,7 +14,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 )
 
 // CheckEnd repairs the faults of a cluster that its test has finished with, and checks two things:
@@ -52,7 +51,7 @@ func repair(t testing.TB, c *engine.Cluster) bool {
 		// These fail only for a node that has been removed, or whose disk is real.
 		_ = c.KillAtEffect(node, 0)
 		_ = c.Disk(node, engine.DiskOK)
-		_ = enginehook.Engine.SetNoVote(c, node, false)
+		_ = c.Tooling().SetNoVote(node, false)
 	}
 	c.ClearLinkFaults()
 	c.Heal()
@@ -91,7 +90,7 @@ func checkLeftovers(t testing.TB, c *engine.Cluster) {
 	var leftovers []string
 	for _, d := range []time.Duration{time.Second, time.Minute, 3 * time.Hour} {
 		c.Advance(d)
-		if leftovers = enginehook.Engine.Leftovers(c); len(leftovers) == 0 {
+		if leftovers = c.Tooling().Leftovers(); len(leftovers) == 0 {
 			return
 		}
 	}

@@ -13,18 +13,6 @@ type Coverage struct {
 	UnexaminedNodes []string
 }
 
-// Search is the result of a check of a history. Anomaly is engine.Anomaly, which this package cannot
-// import.
-type Search[Anomaly any] struct {
-	Anomalies []Anomaly
-	// HasUntestedVersions means that the check has spent its budget for testing the filters of reads, and
-	// so may have missed a dependency.
-	HasUntestedVersions bool
-	// UnevaluatedStatements has the SQL statements that would be in a further anomaly, if they had a
-	// dependency that their Evaluator could not decide.
-	UnevaluatedStatements []string
-}
-
 // UnknownWrite is a write of a transaction whose outcome is unknown, to a range that is down.
 type UnknownWrite struct {
 	Txn       uint64

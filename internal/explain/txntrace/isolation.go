@@ -7,7 +7,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/cycles"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/protocol/timestamp"
 )
 
@@ -42,9 +41,9 @@ func (t *Txn) reads() (reads []*Message) {
 // nextVersion returns the oldest version of another transaction that is newer than the snapshot of a read.
 func (t *Txn) nextVersion(m *Message) (_ engine.VersionView, found bool) {
 	read := &m.Sent.Payload
-	version, found := enginehook.Engine.NextVersion(t.Cluster, read.From, read.To, read.Snapshot)
+	version, found := t.Cluster.Tooling().NextVersion(read.From, read.To, read.Snapshot)
 	if found && version.Txn == t.ID {
-		return enginehook.Engine.NextVersion(t.Cluster, read.From, read.To, version.CommitTS)
+		return t.Cluster.Tooling().NextVersion(read.From, read.To, version.CommitTS)
 	}
 	return version, found
 }
@@ -85,7 +84,7 @@ func (t *Txn) HasReadBeforeCommit(unseen *Event) bool {
 // IsInitial reports whether a transaction is the writer of the initial values of a cluster of sites.
 func IsInitial(c *engine.Cluster, txn uint64) bool {
 	const initialTxn = 100 // the engine's base.InitialTxn
-	return txn == initialTxn && enginehook.Engine.SiteKeys(c) != nil
+	return txn == initialTxn && c.Tooling().SiteKeys() != nil
 }
 
 // FasterClock returns the node whose clock has hidden the version of an EventUnseenVersion, although its writer had
@@ -161,7 +160,7 @@ func (t *Txn) TimestampSource() engine.TimestampSource {
 // commitSeq returns the sequence number at which another transaction got its commit timestamp, or 0 if the trace
 // has lost that event.
 func (t *Txn) commitSeq(txn uint64) uint64 {
-	for _, v := range slices.Backward(enginehook.Engine.TxnEvents(t.Cluster, txn)) {
+	for _, v := range slices.Backward(t.Cluster.Tooling().TxnEvents(txn)) {
 		if v.Txn == txn && v.Status() == view.TimestampCommit {
 			return v.Seq
 		}

@@ -6,7 +6,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/operation"
 	"conclave/internal/protocol/timestamp"
 )
@@ -193,7 +192,7 @@ func (t *Txn) reaches(m *Message, key string) bool {
 		if span.From >= span.To {
 			continue
 		}
-		other, found := enginehook.Engine.NextVersion(t.Cluster, span.From, span.To, 0)
+		other, found := t.Cluster.Tooling().NextVersion(span.From, span.To, 0)
 		if !found {
 			continue
 		}
@@ -246,7 +245,7 @@ func (t *Txn) findUncommitted(r *ReadResult) {
 		return
 	}
 	hasSucceeded := map[uint64]bool{} // by transaction: its next reply
-	write := enginehook.Engine.FindClientEvent(t.Cluster, age+window, func(v *engine.TraceView) bool {
+	write := t.Cluster.Tooling().FindClientEvent(age+window, func(v *engine.TraceView) bool {
 		if v.Seq > r.Seq || v.Txn == t.ID {
 			return false
 		}

@@ -7,7 +7,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/operation"
 	"conclave/internal/protocol"
 )
@@ -172,7 +171,7 @@ type node struct {
 
 // Of returns the model of a transaction of a cluster.
 func Of(c *engine.Cluster, txn uint64) *Txn {
-	t := Read(enginehook.Engine.TxnEvents(c, txn), txn)
+	t := Read(c.Tooling().TxnEvents(txn), txn)
 	t.Cluster = c
 	t.replicaStates = map[Actor]engine.ReplicaView{}
 	for _, g := range c.Groups() {

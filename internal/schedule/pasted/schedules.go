@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/schedule/notation"
 	"conclave/internal/sessionapi/play"
 	"conclave/internal/text/lazy"
@@ -221,7 +220,7 @@ func (r *reader) statementOf(b block) lang.Stmt {
 	numEnded := len(filter(steps, play.Step.Ends))
 	endsOnlySome := numEnded > 0 && numEnded < countTxns(b.steps)
 	hasEllipsis := !b.isTable && ellipsis().MatchString(last.after)
-	st := lang.Internal(hooktype.Key{}).NewSchedule(steps)
+	st := lang.NewSchedule(steps)
 	st.IsPartial = endsOnlySome || hasEllipsis
 	if !st.IsPartial && r.partialTerm != "" {
 		st.IsPartial = true

@@ -12,11 +12,9 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/protocol/anomaly"
 	"conclave/internal/server/database"
 	"conclave/internal/sessionapi/live"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/verdict"
 	"conclave/repl/lang"
@@ -69,10 +67,10 @@ func (l *language) Start() (database.Console, error) {
 		return text, err
 	}
 	var err error
-	if c.sessions, err = sessionhook.Sessions.NewProvisional(config); err != nil {
+	if c.sessions, err = config.NewProvisional(); err != nil {
 		return nil, err
 	}
-	sessionhook.Sessions.SetExactReplay(c.sessions, true)
+	c.sessions.Tooling().SetExactReplay(true)
 	// A server runs for long, so bound its memory: keep no journal of events, collect old versions,
 	// and limit the history.
 	settings, _ := lang.ParseLine(
@@ -80,9 +78,9 @@ func (l *language) Start() (database.Console, error) {
 	for _, st := range settings {
 		c.runAsServer(st.Node)
 	}
-	sessionhook.Sessions.ReviewSets(c.sessions, c.reviewSet)
-	sessionhook.Sessions.EnableAutomaticGC(c.sessions)
-	enginehook.Engine.LimitHistoryBytes(c.Cluster(), historyBytes)
+	c.sessions.Tooling().ReviewSets(c.reviewSet)
+	c.sessions.Tooling().EnableAutomaticGC()
+	c.Cluster().Tooling().LimitHistoryBytes(historyBytes)
 	return c, nil
 }
 
@@ -98,16 +96,16 @@ type console struct {
 }
 
 func (c *console) Cluster() *engine.Cluster  { return c.sessions.Cluster() }
-func (c *console) Catalog() *catalog.Catalog { return sessionhook.Sessions.Catalog(c.sessions) }
+func (c *console) Catalog() *catalog.Catalog { return c.sessions.Tooling().Catalog() }
 func (c *console) Seed() uint64              { return c.sessions.Seed() }
-func (c *console) IsDurable() bool           { return sessionhook.Sessions.DataDir(c.sessions) != "" }
-func (c *console) Recovered() string         { return sessionhook.Sessions.Recovered(c.sessions) }
-func (c *console) TakeGCNotice() string      { return sessionhook.Sessions.TakeGCNotice(c.sessions) }
-func (c *console) Settle()                   { sessionhook.Sessions.Settle(c.sessions, c.emit) }
-func (c *console) Close() error              { return sessionhook.Sessions.CloseDir(c.sessions) }
+func (c *console) IsDurable() bool           { return c.sessions.Tooling().DataDir() != "" }
+func (c *console) Recovered() string         { return c.sessions.Tooling().Recovered() }
+func (c *console) TakeGCNotice() string      { return c.sessions.Tooling().TakeGCNotice() }
+func (c *console) Settle()                   { c.sessions.Tooling().Settle(c.emit) }
+func (c *console) Close() error              { return c.sessions.Tooling().CloseDir() }
 
 func (c *console) ClosingGCNotice() string {
-	return lang.Escape(sessionhook.Sessions.ClosingGCNotice(c.sessions))
+	return lang.Escape(c.sessions.Tooling().ClosingGCNotice())
 }
 
 func (c *console) Source(file string) (err error) {
@@ -119,14 +117,14 @@ func (c *console) Source(file string) (err error) {
 		}
 	})
 	if c.Cluster() != before { // the file has run CLUSTER
-		enginehook.Engine.LimitHistoryBytes(c.Cluster(), historyBytes)
+		c.Cluster().Tooling().LimitHistoryBytes(historyBytes)
 	}
 	return err
 }
 
 func (c *console) Establish() error {
 	c.isEstablished = true
-	return enginehook.Engine.Establish(c.Cluster())
+	return c.Cluster().Tooling().Establish()
 }
 
 func (c *console) Advance(d time.Duration) { c.sessions.Control(lang.Advance{By: lang.D(d)}, c.emit) }

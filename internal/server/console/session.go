@@ -12,7 +12,6 @@ import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/server/database"
 	"conclave/internal/server/fault"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sql/conn"
 	"conclave/internal/sql/exec"
 	"conclave/internal/sql/placement"
@@ -68,7 +67,7 @@ func (s *connSession) register(base string) string {
 	for n := 2; slices.Contains(taken, name); n++ {
 		name = fmt.Sprintf("%s_%d", base, n)
 	}
-	sessionhook.Sessions.AddSession(s.sessions, name)
+	s.sessions.Tooling().AddSession(name)
 	s.byName[name] = s
 	return name
 }
@@ -80,16 +79,16 @@ func (s *connSession) CommandSession() string { return s.second }
 func (s *connSession) Close() {
 	for _, name := range []string{s.name, s.second} {
 		delete(s.byName, name)
-		sessionhook.Sessions.RemoveSession(s.sessions, name)
+		s.sessions.Tooling().RemoveSession(name)
 	}
 }
 
 func (s *connSession) Begin(o engine.TxnOptions) (*engine.Txn, *sqlerr.Error) {
-	txn, err := sessionhook.Sessions.BeginTxn(s.sessions, s.name, o)
+	txn, err := s.sessions.Tooling().BeginTxn(s.name, o)
 	return txn, clientError(err)
 }
 
-func (s *connSession) End() { sessionhook.Sessions.EndTxn(s.sessions, s.name) }
+func (s *connSession) End() { s.sessions.Tooling().EndTxn(s.name) }
 
 func (s *connSession) NoteRollback(cause database.RollbackCause) {
 	text := "its connection had closed"
@@ -97,21 +96,21 @@ func (s *connSession) NoteRollback(cause database.RollbackCause) {
 	case cause.Fault != fault.None:
 		text = "of the injected FAULT " + string(cause.Fault)
 	case cause.Err != nil:
-		text = sessionhook.Sessions.DescribeAsCause(&session.Error{Code: cause.Err.Code, Message: cause.Err.What})
+		text = session.DescribeAsCause(&session.Error{Code: cause.Err.Code, Message: cause.Err.What})
 	}
-	sessionhook.Sessions.AddRollbackCause(s.sessions, s.sessions.TxnOf(s.name), text)
+	s.sessions.Tooling().AddRollbackCause(s.sessions.TxnOf(s.name), text)
 }
 
 func (s *connSession) Own(txn *engine.Txn) {
-	sessionhook.Sessions.AddOwner(s.sessions, s.name, txn.ID())
+	s.sessions.Tooling().AddOwner(s.name, txn.ID())
 }
 
 func (s *connSession) Placer() *placement.Placer {
-	return sessionhook.Sessions.Placer(s.sessions, s.name)
+	return s.sessions.Tooling().Placer(s.name)
 }
 
 func (s *connSession) SetWaiting(statement string, ticket *engine.Ticket) {
-	sessionhook.Sessions.SetWaiting(s.sessions, s.name, statement, ticket)
+	s.sessions.Tooling().SetWaiting(s.name, statement, ticket)
 }
 
 func (s *connSession) ShowAnswer(statement string, answer *exec.Answer, err *sqlerr.Error, keep bool) {
@@ -147,7 +146,7 @@ func (s *connSession) show(r *session.Result, err *sqlerr.Error) {
 		r.Status = session.Failed
 		r.Error = &session.Error{Code: err.Code, State: err.State, Message: cmp.Or(err.Detail, err.What)}
 	}
-	sessionhook.Sessions.SetLastResult(s.sessions, s.name, r)
+	s.sessions.Tooling().SetLastResult(s.name, r)
 }
 
 // Run uses the connection's session for an inspection, so that WHY and STATUS refer to its last

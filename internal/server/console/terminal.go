@@ -10,7 +10,6 @@ import (
 	"conclave/internal/server/database"
 	"conclave/internal/server/fault"
 	"conclave/internal/sessionapi/remote"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
@@ -88,7 +87,7 @@ func (c *console) AttachTerminal(attached database.Terminal) database.Session {
 	}
 	t.session = &connSession{console: c, terminal: t}
 	t.session.name = t.session.register(name)
-	sessionhook.Sessions.MarkTerminal(c.sessions, t.session.name)
+	c.sessions.Tooling().MarkTerminal(t.session.name)
 	return t.session
 }
 
@@ -131,14 +130,14 @@ func (l *lostTxn) error() *session.Error {
 func (t *terminal) Handle(request *remote.Request) *sqlerr.Error {
 	t.output.prepare(request)
 	t.wasCancelled = false
-	t.asCurrent(func(s *session.Sessions) { sessionhook.Sessions.SetPaste(s, request.Paste) })
+	t.asCurrent(func(s *session.Sessions) { s.Tooling().SetPaste(request.Paste) })
 	switch request.Kind {
 	case remote.Greet:
 		t.greet()
 	case remote.Run:
 		t.runLine(request)
 	case remote.RefusePaste:
-		t.asCurrent(func(s *session.Sessions) { sessionhook.Sessions.RefusePaste(s, parseForTerminal(request)) })
+		t.asCurrent(func(s *session.Sessions) { s.Tooling().RefusePaste(parseForTerminal(request)) })
 	case remote.KeepFailed:
 		t.keepFailed()
 	case remote.End:
@@ -217,7 +216,7 @@ func (t *terminal) runLine(request *remote.Request) {
 		return
 	}
 	s := t.session
-	skipped := sessionhook.Sessions.TerminalLine(s.sessions, s.name, parseForTerminal(request), t.runFirst)
+	skipped := s.sessions.Tooling().TerminalLine(s.name, parseForTerminal(request), t.runFirst)
 	t.output.note(skipped)
 }
 
@@ -284,7 +283,7 @@ func (t *terminal) runStatement(st lang.Statement) (hasFailed bool) {
 
 // start makes st the running statement.
 func (t *terminal) start(st lang.Stmt, text string) *runningStatement {
-	t.running = &runningStatement{Stmt: st, step: database.Step{Text: text, Ops: sessionhook.Sessions.OpsOf(st)}}
+	t.running = &runningStatement{Stmt: st, step: database.Step{Text: text, Ops: session.OpsOf(st)}}
 	t.host.StartStep(&t.running.step)
 	return t.running
 }
@@ -317,7 +316,7 @@ func (t *terminal) recordEnd(r *session.Result) {
 	st.hasFailed = r.Error != nil
 	st.pairs = r.Pairs
 	st.step.Open = t.openTxn()
-	st.step.Options = sessionhook.Sessions.TxnOptionsOf(t.session.sessions, t.session.name)
+	st.step.Options = t.session.sessions.Tooling().TxnOptionsOf(t.session.name)
 	st.step.Outcome = outcomeOf(r)
 	if usesTxn(st.Stmt) {
 		st.step.Txn, _ = phrase.ParseTxn(r.Txn)
@@ -429,12 +428,12 @@ func (t *terminal) runServerCommand(cmd *database.Command) {
 // asCurrent calls run while the terminal is the current session.
 func (t *terminal) asCurrent(run func(*session.Sessions)) {
 	s := t.session
-	sessionhook.Sessions.AsTerminal(s.sessions, s.name, func() { run(s.sessions) })
+	s.sessions.Tooling().AsTerminal(s.name, func() { run(s.sessions) })
 }
 
 // standing returns the state of the session. It may be called while another session runs.
 func (t *terminal) standing() session.Standing {
-	return sessionhook.Sessions.StandingOf(t.session.sessions, t.session.name)
+	return t.session.sessions.Tooling().StandingOf(t.session.name)
 }
 
 // openTxn returns the transaction that BEGIN has opened, or 0.

@@ -8,7 +8,6 @@ import (
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sessionapi/prompt"
 	"conclave/internal/sessionapi/remote"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sql/conn"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/text/ascii"
@@ -94,7 +93,7 @@ func (t *terminal) showLine(r session.Result) {
 	}
 	r.Session = t.session.name
 	r.Statement = t.line
-	sessionhook.Sessions.SetLastResult(t.session.sessions, t.session.name, &r)
+	t.session.sessions.Tooling().SetLastResult(t.session.name, &r)
 }
 
 // note adds a reply with a note. With "", it only makes sure that there is a reply.
@@ -171,7 +170,7 @@ func (t *terminal) status() remote.Status {
 	t.asCurrent(func(s *session.Sessions) {
 		status.Nodes = slices.Clone(s.NodeNames())
 		status.LiveNodes = slices.Clone(s.LiveNodes())
-		status.HasPasteStopped = sessionhook.Sessions.HasPasteStopped(s)
+		status.HasPasteStopped = s.Tooling().HasPasteStopped()
 	})
 	return status
 }

@@ -9,10 +9,10 @@ import (
 	"conclave/internal/engineapi/operation"
 	"conclave/internal/server/database"
 	"conclave/internal/sessionapi/remote"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sql/advisory"
 	"conclave/internal/sql/schema"
 	"conclave/repl/lang"
+	"conclave/repl/session"
 )
 
 // parseForTerminal parses a line. A statement that no terminal may run becomes an error, so that, as after a syntax
@@ -106,7 +106,7 @@ func (t *terminal) denial(st lang.Stmt) string {
 		return ""
 	}
 	s := t.session
-	locksReads := t.openTxn() != 0 && sessionhook.Sessions.TxnOptionsOf(s.sessions, s.name).Locking
+	locksReads := t.openTxn() != 0 && s.sessions.Tooling().TxnOptionsOf(s.name).Locking
 	ops := writesAndLocks(st, locksReads)
 	_, isReset := st.(lang.Reset)
 	affectsOthers, _ := needsAdmin(st)
@@ -135,7 +135,7 @@ func (s *connSession) WritesOnlyFreeKeys(st database.Statement) bool {
 
 // writesAndLocks returns the operations of st that write or lock keys. With locksReads, every read locks.
 func writesAndLocks(st lang.Stmt, locksReads bool) []engine.Op {
-	return slices.DeleteFunc(sessionhook.Sessions.OpsOf(st), func(op engine.Op) bool {
+	return slices.DeleteFunc(session.OpsOf(st), func(op engine.Op) bool {
 		isLocking := op.Locks() || (locksReads && !op.Kind.OnSavepoint())
 		return !isLocking && !operation.Of(op.Kind).Writes()
 	})

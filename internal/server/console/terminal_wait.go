@@ -6,9 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sessionapi/waitfor"
 	"conclave/internal/sql/sqlerr"
 	"conclave/internal/text/phrase"
@@ -70,7 +68,7 @@ func (t *terminal) describeBlockers(r *session.Result) string {
 		return ""
 	}
 	waiter, _ := phrase.ParseTxn(r.Txn)
-	request := waitfor.Find(enginehook.Engine.WaitsOf(t.session.Cluster(), waiter), r.Txn, on.Key)
+	request := waitfor.Find(t.session.Cluster().Tooling().WaitsOf(waiter), r.Txn, on.Key)
 	if request == nil && t.running.shownBlockers != "" {
 		// The request has left the queue, so on.Txn may have released the lock.
 		return ""
@@ -97,7 +95,7 @@ func (t *terminal) withPauseNote(r session.Result) session.Result {
 
 // wait returns what the session is waiting for, or nil.
 func (t *terminal) wait() *session.Result {
-	return sessionhook.Sessions.WaitOf(t.session.sessions, t.session.name)
+	return t.session.sessions.Tooling().WaitOf(t.session.name)
 }
 
 // await blocks until the running statement has ended, or the server has.
@@ -180,7 +178,7 @@ func (t *terminal) finishInterrupted(r session.Result) {
 	shown := r
 	shown.Stmt = t.running.Stmt
 	shown.Statement = t.running.step.Text
-	sessionhook.Sessions.SetLastResult(t.session.sessions, t.session.name, &shown)
+	t.session.sessions.Tooling().SetLastResult(t.session.name, &shown)
 	t.finish(r)
 }
 
@@ -188,7 +186,7 @@ func (t *terminal) finishInterrupted(r session.Result) {
 func (t *terminal) leaveAdminOp() {
 	st := t.running
 	r := session.Result{Stmt: st.Stmt, Status: session.OK, Notes: []string{"interrupted"}}
-	r.Told = sessionhook.Sessions.DetachAdminOps(t.session.sessions, t.session.name)
+	r.Told = t.session.sessions.Tooling().DetachAdminOps(t.session.name)
 	if txn := t.standing().Txn; txn != "" {
 		r.Told = append(r.Told, txn+" is still open")
 	}

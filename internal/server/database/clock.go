@@ -1,10 +1,6 @@
 package database
 
-import (
-	"time"
-
-	"conclave/internal/engineapi/enginehook"
-)
+import "time"
 
 // The simulated cluster has a virtual clock, which moves only when it is told to. This file
 // advances it in step with the wall clock, whenever DB's mutex is taken. A tick takes the mutex for
@@ -74,7 +70,7 @@ func (db *DB) catchUp() {
 	if clk.lag >= clockStep {
 		switch d := clk.lag.Truncate(clockStep); {
 		case db.isPaused():
-		case db.commands == 0 && !db.hasDashboard && enginehook.Engine.AdvanceIfIdle(db.cluster(), d):
+		case db.commands == 0 && !db.hasDashboard && db.cluster().Tooling().AdvanceIfIdle(d):
 		default: // this also passes results on to the sessions
 			db.console.Advance(d)
 		}

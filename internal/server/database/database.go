@@ -31,7 +31,7 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
+	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/server/fault"
 	"conclave/internal/sessionapi/traffic"
 	"conclave/internal/sql/exec"
@@ -163,7 +163,7 @@ func (db *DB) build() (Console, error) {
 		_ = console.Close() // the first error is the one to report
 		return console, err
 	}
-	enginehook.Engine.Tune(console.Cluster(), enginehook.Tuning{Server: &db.holder})
+	console.Cluster().Tooling().Tune(hooktype.Tuning{Server: &db.holder})
 	return console, nil
 }
 

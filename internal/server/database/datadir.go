@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sql/sqlerr"
 )
 
@@ -24,7 +23,7 @@ func (db *DB) Recovered() string {
 // startSyncs moves the syncs of a data folder, if there is one, to the background. A goroutine runs
 // the events that follow from each, until the cluster is closed.
 func (db *DB) startSyncs() {
-	synced := enginehook.Engine.SyncInBackground(db.cluster())
+	synced := db.cluster().Tooling().SyncInBackground()
 	if synced == nil {
 		return
 	}

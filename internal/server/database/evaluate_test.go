@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/server/database"
 	"conclave/internal/testutil/testsize"
 	"conclave/internal/verdict"
@@ -27,7 +26,7 @@ const (
 	fails  checkVerdict = "fails"
 )
 
-func verdictOf(search enginehook.Search) checkVerdict {
+func verdictOf(search engine.AnomalySearch) checkVerdict {
 	switch {
 	case search.Anomalies != nil:
 		return fails
@@ -41,11 +40,10 @@ func verdictOf(search enginehook.Search) checkVerdict {
 // checks each history in three ways.
 func testVerdict(t *testing.T, name, setup string, want checkVerdict, scenario func(sqlStore)) {
 	t.Helper()
-	hooks := enginehook.Engine
 	for storeName, withStore := range sqlStores {
 		for _, dropsSetup := range []bool{false, true} {
 			withStore(t, func(s sqlStore) {
-				hooks.LimitHistoryBytes(s.cluster, 1<<22)
+				s.cluster.Tooling().LimitHistoryBytes(1 << 22)
 				s.run("a", setup)
 				if dropsSetup {
 					prepareCut(s, 0)
@@ -53,10 +51,10 @@ func testVerdict(t *testing.T, name, setup string, want checkVerdict, scenario f
 				scenario(s)
 				s.cluster.LimitHistory(1)
 				_, _, isPartial := s.cluster.HistorySpan()
-				whole := hooks.Search(s.cluster, engine.CheckSerializable)
-				copied := hooks.PrepareCheck(s.cluster, engine.CheckSerializable, noLock{}, nil)()
-				hooks.HoldHistory(s.cluster)
-				reduced, _ := hooks.CutHistory(s.cluster, engine.CheckSerializable)
+				whole := s.cluster.Tooling().Search(engine.CheckSerializable)
+				copied := s.cluster.Tooling().PrepareCheck(engine.CheckSerializable, noLock{}, nil)()
+				s.cluster.Tooling().HoldHistory()
+				reduced, _ := s.cluster.Tooling().CutHistory(engine.CheckSerializable)
 				got := []checkVerdict{verdictOf(whole), verdictOf(copied), verdictOf(reduced)}
 				if !slices.Equal(got, []checkVerdict{want, want, want}) || isPartial != dropsSetup {
 					t.Errorf("%s, partial history %v: %s: got %v, want %s: %v", storeName, isPartial, name, got, want, whole)
@@ -237,7 +235,7 @@ func TestCheckPassesBusyRowInIndex(t *testing.T) {
 			clients[i%len(clients)] = append(clients[i%len(clients)], newTxn(s.beginReadCommitted, body))
 		}
 		interleave(s, newScriptGenerator(1).Rand, clients, func() {})
-		search := enginehook.Engine.Search(s.cluster, engine.CheckSerializable)
+		search := s.cluster.Tooling().Search(engine.CheckSerializable)
 		if verdictOf(search) != passes || search.HasUntestedVersions {
 			t.Errorf("%+v", search)
 		}

@@ -3,7 +3,7 @@ package database
 import (
 	"slices"
 
-	"conclave/internal/engineapi/enginehook"
+	"conclave/engine"
 	"conclave/internal/verdict"
 	"conclave/internal/verdict/checklimit"
 )
@@ -34,13 +34,13 @@ func (db *DB) newPartChecker() *partChecker {
 	if !db.config.Check {
 		return nil
 	}
-	enginehook.Engine.HoldHistory(db.cluster())
+	db.cluster().Tooling().HoldHistory()
 	return &partChecker{db: db, found: db.missingStart(), spanning: spanningTxns{undecided: map[uint64]string{}}}
 }
 
 // maybeCut checks and cuts the history if that is due.
 func (p *partChecker) maybeCut() {
-	growth := enginehook.Engine.HistoryGrowth(p.db.cluster())
+	growth := p.db.cluster().Tooling().HistoryGrowth()
 	if growth < 100 || p.db.isClosed() {
 		return
 	}
@@ -55,7 +55,7 @@ func (p *partChecker) cut() {
 	db.resolveOutcomes()
 	before := db.historySize()
 	limits := checklimit.Of(cluster)
-	search, spanning := enginehook.Engine.CutHistory(cluster, levels[db.config.Level])
+	search, spanning := cluster.Tooling().CutHistory(levels[db.config.Level])
 	kept := db.historySize()
 	p.found.oversize += before.oversize - kept.oversize
 	p.addAnomalies(search)
@@ -71,14 +71,14 @@ func (p *partChecker) cut() {
 
 // finish checks the last part, and returns the findings of all parts.
 func (p *partChecker) finish() findings {
-	p.addAnomalies(enginehook.Engine.Search(p.db.cluster(), levels[p.db.config.Level]))
+	p.addAnomalies(p.db.cluster().Tooling().Search(levels[p.db.config.Level]))
 	p.found.add(p.db.historySize())
 	p.found.addLimits(p.spanning.limits(p.db)...)
 	p.found.addLimits(p.db.limitsOfState()...)
 	return p.found
 }
 
-func (p *partChecker) addAnomalies(search enginehook.Search) {
+func (p *partChecker) addAnomalies(search engine.AnomalySearch) {
 	p.found.addLimits(checklimit.OfSearch(search)...)
 	for _, a := range search.Anomalies {
 		if !slices.Contains(p.names, a.Name) {

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/server/database"
 )
 
@@ -60,7 +59,7 @@ func TestCheckSurvivesLossOfHistory(t *testing.T) {
 		"CREATE TABLE large AS SELECT repeat('x', 60000) FROM generate_series(1, 3) => SELECT 3\nSELECT 1 => 1",
 	} {
 		withCheckedDB(t, func(db *testDB, a, b *client) {
-			enginehook.Engine.LimitHistoryBytes(db.cluster, 100_000)
+			db.cluster.Tooling().LimitHistoryBytes(100_000)
 			loseUpdate(a, b, 0)
 			a.script(script)
 			if report, failed := db.close(); !failed || !strings.Contains(report, "lost update") {

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/server/fault"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/sqlerr"
@@ -109,14 +108,14 @@ func (db *DB) finalFindings() findings {
 // historySize returns findings that count the transactions in the history.
 func (db *DB) historySize() (f findings) {
 	f.checked, _, _ = db.cluster().HistorySpan()
-	f.oversize = enginehook.Engine.OversizeTxns(db.cluster())
+	f.oversize = db.cluster().Tooling().OversizeTxns()
 	return f
 }
 
 // missingStart returns findings that say so if transactions ran before those of the history.
 func (db *DB) missingStart() (f findings) {
 	_, _, f.partial = db.cluster().HistorySpan()
-	isReopened := !f.partial && enginehook.Engine.Coverage(db.cluster()).IsPartial
+	isReopened := !f.partial && db.cluster().Tooling().Coverage().IsPartial
 	if isReopened || !db.cluster().HasHistory() {
 		f.addLimits(verdict.PartialHistory{})
 	}
@@ -165,9 +164,9 @@ func (db *DB) runCheck(level Level, client Client) (string, *sqlerr.Error) {
 }
 
 // checkCopy checks a copy of the history, and releases the mutex meanwhile.
-func (db *DB) checkCopy(level Level, client Client) (enginehook.Search, *sqlerr.Error) {
+func (db *DB) checkCopy(level Level, client Client) (engine.AnomalySearch, *sqlerr.Error) {
 	var interruption *sqlerr.Error
-	run := enginehook.Engine.PrepareCheck(db.cluster(), levels[level], &db.mu, func() bool {
+	run := db.cluster().Tooling().PrepareCheck(levels[level], &db.mu, func() bool {
 		interruption = client.Interrupted()
 		return interruption != nil
 	})

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/testutil/testsize"
 )
 
@@ -213,9 +212,8 @@ func prepareCut(store sqlStore, numMore int) {
 // run runs random transactions. It reports whether they are serializable, and whether CHECK has said so
 // of a run that is within its limits.
 func (g lockingGenerator) run(store sqlStore, hasCut bool) (isSerial, hasPassed bool, log string) {
-	hooks := enginehook.Engine
-	hooks.LimitHistoryBytes(store.cluster, 1<<20)
-	hooks.HoldHistory(store.cluster)
+	store.cluster.Tooling().LimitHistoryBytes(1 << 20)
+	store.cluster.Tooling().HoldHistory()
 	fill := g.withNumbers("INSERT INTO r VALUES (1, #, #, 0), (2, #, #, 0), (3, #, #, 0), (4, #, #, 0); " +
 		"INSERT INTO u VALUES (0, #), (1, #), (2, #)")
 	index := g.pick("", "", "; CREATE INDEX ON r (g)", "; CREATE INDEX ON r (g)", "; CREATE INDEX ON r (p, g)")
@@ -235,13 +233,13 @@ func (g lockingGenerator) run(store sqlStore, hasCut bool) (isSerial, hasPassed 
 	log = setup + ";\n" + interleave(store, g.Rand, clients, func() {
 		stepsUntilCut--
 		if stepsUntilCut == 0 {
-			search, spanning := hooks.CutHistory(store.cluster, engine.CheckSerializable)
+			search, spanning := store.cluster.Tooling().CutHistory(engine.CheckSerializable)
 			hasPassed = verdictOf(search) == passes && spanning == nil
 		}
 	})
 	// Check builds the whole graph of so short a history, and a cut always uses the reduced graph.
-	whole := hooks.Search(store.cluster, engine.CheckSerializable)
-	reduced, _ := hooks.CutHistory(store.cluster, engine.CheckSerializable)
+	whole := store.cluster.Tooling().Search(engine.CheckSerializable)
+	reduced, _ := store.cluster.Tooling().CutHistory(engine.CheckSerializable)
 	if hasPassed && verdictOf(whole) != verdictOf(reduced) {
 		store.t.Errorf("the whole graph has %v, and the reduced graph %v:\n%s", whole, reduced, log)
 	}
@@ -352,7 +350,7 @@ func TestCorrectProgramsPassCheck(t *testing.T) {
 						begin = store.beginReadCommitted
 					}
 					log := lockingGenerator{newScriptGenerator(1000*i + round)}.runProgram(store, begin, program)
-					if search := enginehook.Engine.Search(store.cluster, engine.CheckSerializable); verdictOf(search) != passes {
+					if search := store.cluster.Tooling().Search(engine.CheckSerializable); verdictOf(search) != passes {
 						t.Errorf("%s, program %d, round %d: %v\n%s", name, i, round, search, log)
 					}
 				})

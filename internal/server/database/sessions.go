@@ -6,7 +6,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sql/advisory"
 	"conclave/internal/sql/exec"
 	"conclave/internal/sql/parse"
@@ -125,7 +124,7 @@ func (c *Conn) overtake(wait *engine.Wait) (hasPassed bool) {
 		return false
 	}
 	for _, o := range ahead {
-		if enginehook.Engine.InterruptWait(o.ticket) {
+		if o.ticket.InterruptWait() {
 			exec.ExecutorOf(&o.run).Yield()
 			hasPassed = true
 		}

@@ -1,10 +1,6 @@
 package database
 
-import (
-	"time"
-
-	"conclave/internal/engineapi/enginehook"
-)
+import "time"
 
 // The trace takes a third of the cluster's time. While several connections keep the cluster busy, it
 // covers only a few hundredths of a second, so that no one could ask for a transaction's events
@@ -76,6 +72,6 @@ func (t *tracing) keep(db *DB) {
 func (t *tracing) setPaused(db *DB, isPaused bool) {
 	if t.isPaused != isPaused {
 		t.isPaused = isPaused
-		enginehook.Engine.PauseTrace(db.cluster(), isPaused)
+		db.cluster().Tooling().PauseTrace(isPaused)
 	}
 }

@@ -6,7 +6,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sql/advisory"
 	"conclave/internal/sql/sqlerr"
 )
@@ -27,7 +26,7 @@ const (
 // do runs an operation of the connection's transaction, and returns what await does. parent is a
 // key that it must lock too, or "".
 func (c *Conn) do(op *engine.Op, parent string, isStatement bool) (*engine.Result, *sqlerr.Error) {
-	result, pending, elapsed := enginehook.Engine.Do(c.txn, op, parent)
+	result, pending, elapsed := c.txn.Do(op, parent)
 	c.delay += time.Duration(elapsed)
 	if pending != nil {
 		return c.await(pending, isStatement)
@@ -80,7 +79,7 @@ func (c *Conn) await(ticket *engine.Ticket, isStatement bool) (*engine.Result, *
 // interrupt fails an operation that waits for another transaction, and leaves its own transaction
 // open. It reports whether that has worked, and then has taken the result.
 func (c *Conn) interrupt(ticket *engine.Ticket) bool {
-	if !enginehook.Engine.InterruptWait(ticket) {
+	if !ticket.InterruptWait() {
 		return false
 	}
 	c.settle(ticket)
@@ -194,7 +193,7 @@ func (c *Conn) Lock() {
 // the delay.
 func (c *Conn) unlockAndDelay() {
 	if !c.db.isClosed() {
-		c.delay += time.Duration(enginehook.Engine.SettleAll(c.db.cluster()))
+		c.delay += time.Duration(c.db.cluster().Tooling().SettleAll())
 	}
 	if c.isLong {
 		c.isLong = false

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/testutil/testsize"
 )
 
@@ -58,7 +57,7 @@ func (g waitingGenerator) change(txn int) string {
 type waitingRun struct {
 	log string
 	// search is the result of CHECK.
-	search enginehook.Search
+	search engine.AnomalySearch
 	// isSerial is set if a serial order explains the results.
 	isSerial bool
 	// hasMissedPartner is the result of missesNewPartner.
@@ -78,7 +77,7 @@ func (g waitingGenerator) run(store sqlStore) (run waitingRun) {
 		clients = append(clients, []*sqlTxn{newTxn(store.beginReadCommitted, g.withNumbers(body))})
 	}
 	run.log = create + "; " + fill + ";\n" + interleave(store, g.Rand, clients, func() {})
-	run.search = enginehook.Engine.Search(store.cluster, engine.CheckSerializable)
+	run.search = store.cluster.Tooling().Search(engine.CheckSerializable)
 	committed := slices.DeleteFunc(slices.Concat(clients...), func(txn *sqlTxn) bool { return txn.hasFailed })
 	run.hasMissedPartner = slices.ContainsFunc(committed, func(txn *sqlTxn) bool { return missesNewPartner(store, txn) })
 	final := store.run("a", selectRU)

@@ -11,7 +11,6 @@ import (
 	"runtime/debug"
 
 	"conclave/internal/osfile/userfile"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/kvtext"
 	"conclave/internal/text/version"
 	"conclave/repl/session"
@@ -44,7 +43,7 @@ func KeepStack() {
 // file can be written, it prints the script. The sessions must not be used afterwards.
 func (p *Panic) Save(sess *session.Sessions, stderr io.Writer) {
 	fmt.Fprintln(stderr, kvtext.Escape(fmt.Sprint("conclave: panic: ", p.Value)))
-	script, imports := sessionhook.Sessions.CrashScript(sess, version.Verbose()+"\n"+p.Error())
+	script, imports := sess.Tooling().CrashScript(version.Verbose() + "\n" + p.Error())
 	for _, dir := range []string{".", os.TempDir()} {
 		path, err := createScript(dir, script)
 		if err != nil {

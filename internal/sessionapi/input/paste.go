@@ -66,7 +66,7 @@ func (p *Prompt) BeginPaste(lines []string) *Refusal {
 	trial := p.clone()
 	trial.paste = paste
 	entries := trial.tryPaste(lines)
-	paste.isTranscript = langHooks.StatusOf(&trial.reader.parser).InTranscript
+	paste.isTranscript = trial.reader.parser.StatusOf().InTranscript
 	if refusal := p.refusalOf(entries, lines); refusal != nil && !paste.isTranscript {
 		return refusal
 	}
@@ -77,9 +77,9 @@ func (p *Prompt) BeginPaste(lines []string) *Refusal {
 // tryPaste returns the entries of a paste. They include an unfinished last statement only if it is beyond repair.
 func (p *Prompt) tryPaste(lines []string) (entries []Entry) {
 	// If the open entry ends before the paste, its errors are not those of the paste.
-	p.endWith(langHooks.EndBefore(&p.reader.parser, lines[0]))
+	p.endWith(p.reader.parser.EndBefore(lines[0]))
 	for _, line := range lines {
-		isInText := langHooks.StatusOf(&p.reader.parser).InText
+		isInText := p.reader.parser.StatusOf().InText
 		entries = append(entries, p.Add(line)...)
 		if p.IsOpen() && !isInText && isFence(line) {
 			entries = append(entries, p.rejectFence())
@@ -122,7 +122,7 @@ func (p *Prompt) refusalOf(entries []Entry, lines []string) *Refusal {
 			case lang.Use:
 				current = node.Session
 			case lang.Invalid:
-				expect := langHooks.NextExpect(cmp.Or(st.Session, current), current, rest)
+				expect := lang.NextExpect(cmp.Or(st.Session, current), current, rest)
 				if expect == nil || !expect.Names(node.Err.Code) {
 					refusal.add(PasteError{Line: st.Pos.Line - p.reader.lineNo, Column: st.Pos.Col, Message: node.Err.Message})
 				}

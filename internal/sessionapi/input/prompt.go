@@ -47,9 +47,9 @@ func NewPrompt() *Prompt {
 // Add takes the next line, and returns the entries that it completes.
 func (p *Prompt) Add(line string) (entries []Entry) {
 	isPasted := p.paste.advance(line)
-	langHooks.SetInPaste(&p.reader.parser, isPasted && !p.paste.isTranscript)
+	p.reader.parser.SetInPaste(isPasted && !p.paste.isTranscript)
 	if isPasted && isFence(line) {
-		entries = p.endWith(langHooks.EndBefore(&p.reader.parser, line))
+		entries = p.endWith(p.reader.parser.EndBefore(line))
 		if !p.IsOpen() {
 			line = ""
 		}
@@ -59,10 +59,10 @@ func (p *Prompt) Add(line string) (entries []Entry) {
 	if isResumed {
 		return entries
 	}
-	if !isPasted && langHooks.StatusOf(&p.reader.parser).HasUsage {
+	if !isPasted && p.reader.parser.StatusOf().HasUsage {
 		p.beforeUsage = p.clone()
 	}
-	return append(entries, p.endWith(langHooks.EndUnlessContinued(&p.reader.parser, p.paste.next()))...)
+	return append(entries, p.endWith(p.reader.parser.EndUnlessContinued(p.paste.next()))...)
 }
 
 // maybeResume returns to the state beforeUsage if line continues that statement, and reports whether so.
@@ -72,7 +72,7 @@ func (p *Prompt) maybeResume(line string) bool {
 	}
 	before := p.beforeUsage.clone()
 	p.beforeUsage = nil
-	if p.IsOpen() || langHooks.EndBefore(&before.reader.parser, line) != nil {
+	if p.IsOpen() || before.reader.parser.EndBefore(line) != nil {
 		return false
 	}
 	before.reader.lineNo = p.reader.lineNo
@@ -120,7 +120,7 @@ func (p *Prompt) read(line string) (entries []Entry) {
 	if !p.IsOpen() {
 		return append(entries, p.takeEntry())
 	}
-	if langHooks.StatusOf(&p.reader.parser).InString {
+	if p.reader.parser.StatusOf().InString {
 		p.entry.HasMultiLineString = true
 	}
 	return entries

@@ -13,11 +13,8 @@ package input
 import (
 	"iter"
 
-	"conclave/internal/engineapi/hooktype"
 	"conclave/repl/lang"
 )
-
-var langHooks = lang.Internal(hooktype.Key{})
 
 // Unit is a line, together with the lines that continue its SQL.
 type Unit struct {
@@ -71,7 +68,7 @@ type Reader struct {
 // next call.
 func (r *Reader) Add(line string) []Unit {
 	r.units = r.units[:0]
-	if held := langHooks.EndBefore(&r.parser, line); held != nil {
+	if held := r.parser.EndBefore(line); held != nil {
 		r.units = append(r.units, r.unitOf(held))
 		r.first = r.lineNo + 1
 	}
@@ -102,7 +99,7 @@ func (r *Reader) unitOf(stmts []lang.Statement) Unit {
 	for i := range stmts {
 		stmts[i].Pos.Line += r.numSkipped
 	}
-	bodyEnd := langHooks.StatusOf(&r.parser).BodyEnd
+	bodyEnd := r.parser.StatusOf().BodyEnd
 	if bodyEnd >= unit.First && !r.countsWithinUnit {
 		unit.BodyEnd = bodyEnd
 	}
@@ -140,7 +137,7 @@ func (r *Reader) ContinueAfter(lineNo int) {
 // clone returns a Reader that reads the next lines as r would, without any effect on r.
 func (r *Reader) clone() Reader {
 	c := *r
-	c.parser = langHooks.Clone(&r.parser)
+	c.parser = r.parser.Clone()
 	c.units = nil
 	c.stmts = nil
 	return c

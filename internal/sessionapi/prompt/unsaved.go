@@ -1,7 +1,6 @@
 package prompt
 
 import (
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -9,7 +8,7 @@ import (
 // UnsavedNote returns what to tell a user who leaves unsaved work, or "" if there is none. historyPath is
 // the file that has the typed lines, or "".
 func UnsavedNote(sess *session.Sessions, historyPath string) string {
-	if !sessionhook.Sessions.HasUnsavedWork(sess) {
+	if !sess.Tooling().HasUnsavedWork() {
 		return ""
 	}
 	text := "Your latest changes are unsaved."

@@ -50,11 +50,6 @@ func (e *Env) WaitsForRemovedKeys() bool { return e.IsClient }
 // LocksTablesWhenReadOnly reports whether a read-only transaction takes table locks.
 func (e *Env) LocksTablesWhenReadOnly() bool { return e.IsClient }
 
-// QueuesBehindDDL reports whether a new writer waits for DDL that is itself waiting for readers.
-//
-// Deprecated: The queue of the server's table locks decides that.
-func (e *Env) QueuesBehindDDL() bool { return e.IsClient }
-
 // KeepsSequenceIdentity reports whether a column's sequence keeps its name, counter and currval
 // when its table changes.
 func (e *Env) KeepsSequenceIdentity() bool { return e.IsClient }

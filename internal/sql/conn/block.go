@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/exec"
 	"conclave/internal/sql/parse"
@@ -111,7 +110,7 @@ func (c *Conn) takeSnapshot(txn *engine.Txn, job *exec.Job) {
 		return
 	}
 	c.block.hasSnapshot = true
-	if enginehook.Engine.RenewSnapshot(txn) {
+	if txn.RenewSnapshot() {
 		job.Catalog.Renew(&c.Txn)
 	}
 }

@@ -6,7 +6,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sql/catalog"
 	"conclave/internal/sql/schema"
 )
@@ -42,7 +41,7 @@ type clusterPreviewer struct{ cluster *engine.Cluster }
 
 // Preview implements catalog.Previewer. It fails if a crash hides the data.
 func (p clusterPreviewer) Preview(from, to string, txns []uint64) (map[string]string, error) {
-	values, isKnown := enginehook.Engine.Preview(p.cluster, from, to, txns)
+	values, isKnown := p.cluster.Tooling().Preview(from, to, txns)
 	if !isKnown {
 		return nil, engine.ErrUnavailable
 	}
@@ -51,12 +50,12 @@ func (p clusterPreviewer) Preview(from, to string, txns []uint64) (map[string]st
 
 // WrittenKeys implements catalog.Previewer.
 func (p clusterPreviewer) WrittenKeys(from, to string, txn uint64) []string {
-	return enginehook.Engine.WrittenKeys(p.cluster, txn, from, to)
+	return p.cluster.Tooling().WrittenKeys(txn, from, to)
 }
 
 // StartTS implements catalog.Timestamps.
 func (p clusterPreviewer) StartTS(txn uint64) uint64 {
-	return enginehook.Engine.StartTS(p.cluster, txn)
+	return p.cluster.Tooling().StartTS(txn)
 }
 
 // LastTS implements catalog.Timestamps.
@@ -70,7 +69,7 @@ func (p clusterPreviewer) AreSkewed() bool {
 	if source == engine.LocalClocks {
 		return skew > 0
 	}
-	return skew > enginehook.Engine.MaxOffset(p.cluster)
+	return skew > p.cluster.Tooling().MaxOffset()
 }
 
 // WouldRefuse implements catalog.Previewer.
@@ -80,12 +79,12 @@ func (p clusterPreviewer) WouldRefuse(txns []uint64) bool {
 			return true
 		}
 	}
-	return enginehook.Engine.WouldRefuse(p.cluster, txns)
+	return p.cluster.Tooling().WouldRefuse(txns)
 }
 
 // mustFollow reports whether t waits for a lock of holder, and so cannot commit first.
 func (p clusterPreviewer) mustFollow(t, holder uint64) bool {
-	for _, wait := range enginehook.Engine.WaitsOf(p.cluster, t) {
+	for _, wait := range p.cluster.Tooling().WaitsOf(t) {
 		if slices.ContainsFunc(wait.Holders, func(h view.Holder) bool { return h.Txn == holder }) {
 			return true
 		}

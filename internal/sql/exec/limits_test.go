@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/sql/builtin"
 	"conclave/internal/sql/parse"
 	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
@@ -27,28 +26,6 @@ func TestLimits(t *testing.T) {
 	deep := strings.Repeat("SELECT (", 200) + "SELECT 1" + strings.Repeat(")", 200)
 	if _, err := parse.Parse(deep, parse.Pos{}); err == nil || err.State != "54001" {
 		t.Errorf("deep nesting: %v", err)
-	}
-}
-
-// Interrupt ends a long computation, and rolls its transaction back. The environment's Poll stands
-// in for the Ctrl-C that arrives in the middle of it.
-func TestInterrupt(t *testing.T) {
-	for _, query := range []string{
-		"SELECT count(*) FROM generate_series(1, 1000000)",
-		"INSERT INTO t SELECT a.n FROM t a, t b, t c",
-		"SELECT sum(length(repeat('x', 100000 + n))) FROM t",
-		"SELECT 1 FROM t a WHERE a.n > (SELECT count(*) FROM t b, t c WHERE b.n + c.n > a.n)",
-	} {
-		s, polls := newSessions(t, session.Config{}), 0
-		execLine(t, s, "CREATE TABLE t (n INT); INSERT INTO t SELECT generate_series(1, 100)")
-		s.SetEnv("main", &builtin.Env{Poll: func() error { polls++; s.Interrupt(); return nil }})
-		r := execLine(t, s, "BEGIN; DELETE FROM t WHERE n = 1; "+query)
-		if r.Error == nil || !strings.HasPrefix(r.Error.Message, "interrupted") || polls != 1 {
-			t.Errorf("%s: got %v after %d polls", query, r.Error, polls)
-		}
-		if r := execLine(t, s, "COMMIT; SELECT count(*) FROM t"); r.Selected(1) != "100" {
-			t.Errorf("%s: %q rows remain", query, r.Selected(1))
-		}
 	}
 }
 

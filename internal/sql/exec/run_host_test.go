@@ -183,7 +183,7 @@ func TestDeprecatedMethodsOfRun(t *testing.T) {
 		Txn: new(sql.Txn)}}
 	s.catalog.Begin(r.Txn)
 	r.Start()
-	if op, _ := r.Next(nil); op.Kind != engine.OpIncr || !r.IsAside() || r.IsYield() || r.Looks() {
+	if op, _ := r.Next(nil); op.Kind != engine.OpIncr || !r.InSideTxn() || r.Inspects() {
 		t.Errorf("%+v", op)
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sql/exec"
 	"conclave/internal/sql/parse"
 )
@@ -48,7 +47,7 @@ func (p *Placer) Spread(job *exec.Job) *Run {
 	if name == "" || hasDescriptor || p.hasKeys(name+"/") || job.Catalog.Look(job.Txn, name) != nil {
 		return nil // the table, or its keys, exist already
 	}
-	nodes := enginehook.Engine.DataNodes(c)
+	nodes := c.Tooling().DataNodes()
 	splits := p.Splits
 	if len(splits) != len(nodes)-1 { // the cluster has grown or shrunk
 		splits = nil

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/keyrange"
 	"conclave/internal/sql/exec"
 	"conclave/internal/text/kvtext"
@@ -66,7 +65,7 @@ func (r *Run) beginCut() {
 			r.answer.Told = append(r.answer.Told, "a range already starts at "+key)
 			return
 		}
-		nodes := enginehook.Engine.DataNodes(r.cluster)
+		nodes := r.cluster.Tooling().DataNodes()
 		r.cut.Node = nodes[(slices.Index(nodes, current.Node)+1)%len(nodes)]
 		r.answer.Told = append(r.answer.Told, "the rows from "+key+" on are on "+r.cut.Node)
 	}
@@ -78,7 +77,7 @@ func (r *Run) beginCut() {
 }
 
 func (r *Run) submitSplit(s step, node string) {
-	r.step, r.ticket = s, enginehook.Engine.SubmitSplit(r.cluster, r.cut.Key, node)
+	r.step, r.ticket = s, r.cluster.Tooling().SubmitSplit(r.cut.Key, node)
 }
 
 // continueCut submits the step that follows the one which has ended with err, if any does.
@@ -105,7 +104,7 @@ func (r *Run) hasSplit() bool {
 
 // nextMove returns the next move of a replica of the new range, or "" if none is left.
 func (r *Run) nextMove() (from, to string) {
-	nodes := enginehook.Engine.DataNodes(r.cluster)
+	nodes := r.cluster.Tooling().DataNodes()
 	first := slices.Index(nodes, r.cut.Node)
 	if first < 0 { // REMOVE NODE has begun meanwhile
 		return "", ""

@@ -5,21 +5,20 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/verdict"
 )
 
 // Of returns the limits of Cluster.Check. It returns none if no history is recorded, because there is
 // no verdict then.
-func Of(c *engine.Cluster) []verdict.Limit { return limitsOf(enginehook.Engine.Coverage(c)) }
+func Of(c *engine.Cluster) []verdict.Limit { return limitsOf(c.Tooling().Coverage()) }
 
 // OfHistory returns the limits of engine.CheckHistory.
-func OfHistory(h *engine.History) []verdict.Limit { return limitsOf(enginehook.Engine.CoverageOf(h)) }
+func OfHistory(h *engine.History) []verdict.Limit { return limitsOf(engine.CoverageOf(h)) }
 
 // OfSearch returns the limits of a search for anomalies.
-func OfSearch(search enginehook.Search) (limits []verdict.Limit) {
-	if enginehook.Engine.MayHaveOtherAnomalies(search.Anomalies) {
+func OfSearch(search engine.AnomalySearch) (limits []verdict.Limit) {
+	if engine.MayHaveOtherAnomalies(search.Anomalies) {
 		limits = append(limits, verdict.TruncatedSearch{})
 	}
 	if search.HasUntestedVersions {
@@ -34,7 +33,7 @@ func OfSearch(search enginehook.Search) (limits []verdict.Limit) {
 // ViolatedInvariants returns a limit for each invariant that does not hold now. A check of the history
 // ignores invariants.
 func ViolatedInvariants(c *engine.Cluster) (limits []verdict.Limit) {
-	for _, v := range enginehook.Engine.Invariants(c) {
+	for _, v := range c.Tooling().Invariants() {
 		if !v.Holds {
 			limits = append(limits, verdict.ViolatedInvariant{Name: v.Name, Want: v.Want, Sum: v.Sum, BadKey: v.BadKey})
 		}

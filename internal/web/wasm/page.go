@@ -9,7 +9,6 @@ import (
 
 	"conclave/internal/course/webpage"
 	"conclave/internal/osfile/signals"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/lazy"
 	"conclave/repl/session"
 	"conclave/tui"
@@ -109,7 +108,7 @@ func saveSession() (map[string]any, error) {
 	case signals.IsPolling():
 		return nil, errRunning
 	}
-	saved, err := sessionhook.Sessions.SavedFiles(s, sessionFile)
+	saved, err := s.Tooling().SavedFiles(sessionFile)
 	return toPage(saved), err
 }
 
@@ -140,7 +139,7 @@ func reportWorkIfIdle() (isDone bool) {
 	if s == nil || signals.IsPolling() {
 		return false
 	}
-	if _, isRunning := sessionhook.Sessions.Revision(s); isRunning {
+	if _, isRunning := s.Tooling().Revision(); isRunning {
 		return true // a lesson or a pager waits for a key, after which there is output again
 	}
 	signals.StartSlice()
@@ -160,11 +159,11 @@ func reportWork() bool {
 	if s == nil || worker.Get("work").IsUndefined() || webpage.Current.IsRevisit {
 		return true
 	}
-	revision, _ := sessionhook.Sessions.Revision(s)
+	revision, _ := s.Tooling().Revision()
 	if revision == reported || !worker.Get("hasInput").Bool() {
 		return reportScore(s)
 	}
-	saved, err := sessionhook.Sessions.SavedWork(s, sessionFile)
+	saved, err := s.Tooling().SavedWork(sessionFile)
 	if err != nil && isStoreCancelled {
 		return false
 	}

@@ -8,7 +8,6 @@ import (
 
 	"conclave/internal/course/webpage"
 	"conclave/internal/osfile/signals"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -60,7 +59,7 @@ var graded *[3]uint64
 // reportScore grades the work if it has changed, which sends the page its points. It returns false if it
 // was cancelled.
 func reportScore(s *session.Sessions) bool {
-	revision, _ := sessionhook.Sessions.Revision(s)
+	revision, _ := s.Tooling().Revision()
 	if graded != nil && *graded == revision {
 		return true
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"conclave/internal/course/exercise"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
@@ -20,7 +19,7 @@ func init() {
 		}
 		return list
 	}
-	sessionhook.Sessions.SetExercises(func(name string, config session.Config) *exercise.Exercise {
+	session.SetExercises(func(name string, config session.Config) *exercise.Exercise {
 		if e, found := FindExercise(name); found {
 			return e.Rubric.forPrompt(config)
 		}
@@ -54,8 +53,8 @@ func (r *Rubric) Open(config session.Config) (sess *session.Sessions, err error)
 		return nil, err
 	}
 	sess.SetPolicy(session.Prompt)
-	sessionhook.Sessions.SetExactReplay(sess, false)
-	sessionhook.Sessions.StartExercise(sess, r.forPrompt(config))
+	sess.Tooling().SetExactReplay(false)
+	sess.Tooling().StartExercise(r.forPrompt(config))
 	r.showOnPage(nil)
 	return sess, nil
 }

@@ -11,7 +11,6 @@ import (
 
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sessionapi/input"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/phrase"
 	"conclave/internal/text/textfile"
 	"conclave/internal/verdict"
@@ -104,7 +103,7 @@ func (r *Rubric) start(config session.Config) (a *attempt, err error) {
 	if len(r.patterns) > 0 || r.listsEvents {
 		a.log = &eventLog{txns: map[string]*loggedTxn{}}
 	}
-	a.sess, err = r.runSetup(sessionhook.Sessions.WithWholeHistory(config), a.log)
+	a.sess, err = r.runSetup(config.WithWholeHistory(), a.log)
 	return a, err
 }
 
@@ -115,7 +114,7 @@ func (r *Rubric) runSetup(config session.Config, log *eventLog) (*session.Sessio
 	if err != nil {
 		return nil, err
 	}
-	sessionhook.Sessions.SetExactReplay(sess, true)
+	sess.Tooling().SetExactReplay(true)
 	for _, st := range r.setup {
 		sess.Stream(st, session.Place{File: r.File}, func(r *session.Result) { log.record(sess, r) })
 	}
@@ -135,7 +134,7 @@ func (r *Rubric) runSetup(config session.Config, log *eventLog) (*session.Sessio
 // grade runs the submission src, which reads files through readFile, and then the tasks.
 func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, error)) Result {
 	a.result.File, a.readFile = file, readFile
-	sessionhook.Sessions.Sandbox(a.sess, func() {
+	a.sess.Tooling().Sandbox(func() {
 		a.runSubmission(textfile.Decode(src))
 		if a.log != nil {
 			a.log.finish(a.sess)

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"conclave/internal/course/webpage"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -82,21 +81,21 @@ func TestSubmissionCannotStartExercise(t *testing.T) {
 func TestStoredWorkIsRestored(t *testing.T) {
 	for _, e := range Exercises() {
 		sess, _ := e.Rubric.Open(session.Config{})
-		if files, _ := sessionhook.Sessions.SavedWork(sess, "w"); files != nil {
+		if files, _ := sess.Tooling().SavedWork("w"); files != nil {
 			t.Errorf("%s has work before the first statement: %v", e.Name, files)
 		}
 		var stored string
 		solution, _ := lang.ParseFile("-", []byte(e.Solution))
 		for _, st := range solution {
 			sess.Execute(st, session.Place{File: "-"})
-			files, _ := sessionhook.Sessions.SavedWork(sess, "w")
+			files, _ := sess.Tooling().SavedWork("w")
 			stored = files["w"]
 			page := webpage.Page{StoredWork: stored}
 			sess, _ = e.Rubric.Open(session.Config{})
 			for _, st := range page.TakeStoredWork() {
 				sess.Execute(st, session.Place{File: "-"})
 			}
-			if again, _ := sessionhook.Sessions.SavedWork(sess, "w"); again["w"] != stored {
+			if again, _ := sess.Tooling().SavedWork("w"); again["w"] != stored {
 				t.Fatalf("%s: stored:\n%s\nrestored:\n%s", e.Name, stored, again["w"])
 			}
 		}

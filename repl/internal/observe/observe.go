@@ -8,7 +8,6 @@ import (
 
 	"conclave/internal/course/syllabus"
 	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/sessionapi/substitution"
 	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
@@ -48,7 +47,7 @@ func New(config session.Config, hooks Hooks) (r *Runner, err error) {
 		r.hooks.Result = func(*session.Result) {}
 	}
 	// A COMPARE in the script inherits this configuration, and its runs must not report their warnings.
-	config = sessionhook.Sessions.WithWarningHandler(config, nil)
+	config = config.WithWarningHandler(nil)
 	config.WriteFile = func(string, []byte) error { return nil }
 	config.Sourced = func(rest []lang.Statement, _ bool) { r.before(rest[0].Node) }
 	r.Sessions, err = session.New(config)
@@ -59,7 +58,7 @@ func New(config session.Config, hooks Hooks) (r *Runner, err error) {
 func (r *Runner) Run(file string, stmts []lang.Statement) {
 	for i, st := range stmts {
 		if r.Sessions.Halted() || r.Sessions.Quit() || r.hooks.Stop != nil && r.hooks.Stop() {
-			sessionhook.Sessions.LeaveOut(r.Sessions, stmts[i:])
+			r.Sessions.Tooling().LeaveOut(stmts[i:])
 			break
 		}
 		r.before(st.Node)
@@ -72,8 +71,8 @@ func (r *Runner) Run(file string, stmts []lang.Statement) {
 // errors, the failure that has halted the script also says how to go on.
 func (r *Runner) End() []session.Failure {
 	r.Sessions.End()
-	sessionhook.Sessions.ReportHint(r.Sessions, r.config)
-	report := sessionhook.Sessions.ScriptReport(r.Sessions)
+	r.Sessions.Tooling().ReportHint(r.config)
+	report := r.Sessions.Tooling().ScriptReport()
 	failures := slices.Clone(report.Failures)
 	if advice := report.StopSentences(); advice != "" {
 		failures[0].Message += " " + advice
@@ -91,7 +90,7 @@ func (r *Runner) Notes() []string {
 
 func (r *Runner) handleResult(result *session.Result) {
 	r.hasSubstituted = r.hasSubstituted || substitution.IsNoted(result)
-	sessionhook.Sessions.ReportWarnings(r.Sessions, r.config, result)
+	r.Sessions.Tooling().ReportWarnings(r.config, result)
 	r.hooks.Result(result)
 }
 

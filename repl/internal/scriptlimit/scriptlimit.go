@@ -11,7 +11,6 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/verdict"
 	"conclave/internal/verdict/checklimit"
 	"conclave/repl/lang"
@@ -105,7 +104,7 @@ func (t *Tracker) updateUnended(s *session.Sessions, res *session.Result) {
 	}
 	t.unended = slices.DeleteFunc(t.unended, func(txn unendedTxn) bool { return s.TxnOf(txn.session) != txn.id })
 	for i, txn := range t.unended {
-		t.unended[i].canCommit = sessionhook.Sessions.CanCommitWrites(s, txn.session)
+		t.unended[i].canCommit = s.Tooling().CanCommitWrites(txn.session)
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/internal/engineapi/hooktype"
 	"conclave/internal/text/keyfit"
 	"conclave/internal/text/phrase"
 	"conclave/tui/canvas"
@@ -104,7 +103,7 @@ type regions struct{ strip, cards, picture, divider, schedule, results, caption 
 
 func newPainter(s *scene.Scene, ui *UI, w, h int, st *style.Styles) *painter {
 	p := &painter{c: canvas.New(w, h), s: s, ui: ui, st: st, goodBand: style.BandGood}
-	p.decidingInk = style.Internal(hooktype.Key{}).StrongGood()
+	p.decidingInk = style.StrongGood()
 	p.layOut()
 	return p
 }

@@ -12,7 +12,6 @@ import (
 
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/osfile/paths"
-	"conclave/internal/sessionapi/sessionhook"
 	"conclave/internal/text/textfile"
 	"conclave/repl/lang"
 	"conclave/repl/lesson"
@@ -134,17 +133,17 @@ type scanner struct {
 func (s *scanner) scanStatement(name string, rest []lang.Statement) (included digest) {
 	st, v := rest[0], s.version
 	_, isQuit := st.Node.(lang.Quit)
-	if v.Effect == nil && (isQuit || sessionhook.Sessions.HasOutsideEffect(st.Node)) {
+	if v.Effect == nil && (isQuit || session.HasOutsideEffect(st.Node)) {
 		v.Effect = &Effect{Stmt: st, File: name, Index: s.index}
 	}
 	var err error
 	switch node := st.Node.(type) {
 	case lang.Save:
-		s.outputs[sessionhook.Sessions.ResolvePath(name, node.File)] = true
+		s.outputs[session.ResolvePath(name, node.File)] = true
 	case lang.Source:
-		included, err = s.scanSourced(sessionhook.Sessions.ResolvePath(name, node.File))
+		included, err = s.scanSourced(session.ResolvePath(name, node.File))
 	case lang.Lesson:
-		read := func(file string) ([]byte, error) { return s.read(sessionhook.Sessions.ResolvePath(name, file)) }
+		read := func(file string) ([]byte, error) { return s.read(session.ResolvePath(name, file)) }
 		// A name that is no lesson fails when the statement runs.
 		if l, openErr := lesson.Open(s.lessons, node.Name, read); openErr == nil {
 			included, err = s.scanFile(l.File(), l.Source)

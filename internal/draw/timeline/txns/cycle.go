@@ -8,7 +8,6 @@ import (
 	"conclave/engine/cycles"
 	"conclave/internal/draw/timeline"
 	"conclave/internal/engineapi/anomalyname"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/repl/lang"
 )
 
@@ -93,9 +92,9 @@ func (r *Run) dependencyCycle(group []*txn) (title string, edges []edge) {
 			}
 			fromKey, toKey := key, key
 			if e.Kind == cycles.WR {
-				toKey = enginehook.Engine.ReadKey(e)
+				toKey = engine.ReadKey(e)
 			} else {
-				fromKey = enginehook.Engine.ReadKey(e)
+				fromKey = engine.ReadKey(e)
 			}
 			from, to := r.byID[e.From].source(kind, fromKey), r.byID[e.To].target(kind, toKey)
 			if from == nil || to == nil {

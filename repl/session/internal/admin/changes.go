@@ -6,7 +6,6 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/protocol/repair"
 	"conclave/internal/text/phrase"
@@ -24,13 +23,13 @@ type Nodes struct{ down []string }
 
 // Nodes returns the present state, for ReportChanges.
 func (a *Admin) Nodes() *Nodes {
-	return &Nodes{down: enginehook.Engine.UnavailableNodes(a.cluster)}
+	return &Nodes{down: a.cluster.Tooling().UnavailableNodes()}
 }
 
 // ReportChanges adds to the result of a statement the nodes that have crashed or stay down and, if it has
 // failed with err, those that have started or are draining all the same.
 func (a *Admin) ReportChanges(r *result.Result, err *result.Error, before *Nodes) {
-	for _, node := range without(enginehook.Engine.UnavailableNodes(a.cluster), before.down) {
+	for _, node := range without(a.cluster.Tooling().UnavailableNodes(), before.down) {
 		a.reportCrash(r, err, node)
 	}
 	if st, recovers := r.Stmt.(lang.Recover); recovers {
@@ -95,7 +94,7 @@ func (a *Admin) reportRecovery(r *result.Result, err *result.Error, requested []
 
 // describeRestart says how a node that is down can restart, or why it cannot.
 func (a *Admin) describeRestart(node string) string {
-	plan := enginehook.Engine.PlanRepair(a.cluster, repair.Need{Coordinator: node})
+	plan := a.cluster.Tooling().PlanRepair(repair.Need{Coordinator: node})
 	faults := plan.Faults(repair.Down)
 	if plan.IsImpossible() {
 		return faults

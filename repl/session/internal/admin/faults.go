@@ -8,7 +8,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
@@ -44,7 +43,7 @@ func (a *Admin) Disk(call *stmt.Call, st lang.Disk) *result.Error {
 // Vote arms or disarms the no vote of a node.
 func (a *Admin) Vote(call *stmt.Call, st lang.Vote) *result.Error {
 	node := st.Node.String()
-	if err := enginehook.Engine.SetNoVote(a.cluster, node, st.No); err != nil {
+	if err := a.cluster.Tooling().SetNoVote(node, st.No); err != nil {
 		return errs.From(err)
 	}
 	if !st.No {

@@ -7,7 +7,6 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/protocol"
 	"conclave/internal/sessionapi/txnname"
 	"conclave/internal/text/phrase"
@@ -85,7 +84,7 @@ func wasLeftOut(node string, r *result.Result) bool {
 }
 
 func (a *Admin) hasNoVote() bool {
-	return a.noVoter != "" && enginehook.Engine.HasNoVote(a.cluster, a.noVoter)
+	return a.noVoter != "" && a.cluster.Tooling().HasNoVote(a.noVoter)
 }
 
 // commitProtocol describes the protocol of the next transaction.

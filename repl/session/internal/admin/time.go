@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/text/phrase"
 	"conclave/repl/explain"
 	"conclave/repl/internal/warning"
@@ -83,7 +82,7 @@ func (a *Admin) eventDescriber(call *stmt.Call) func(engine.StepView) []string {
 		return func(engine.StepView) []string { return nil }
 	}
 	held, _ := a.cluster.PausedAt()
-	isAtStop := enginehook.Engine.AtStop(a.cluster)
+	isAtStop := a.cluster.Tooling().AtStop()
 	return func(v engine.StepView) []string {
 		sentences := explain.Happened(a.cluster, v.Lines...)
 		if len(sentences) > 0 && held.Now {
@@ -173,7 +172,7 @@ func (a *Admin) StepTimer(call *stmt.Call, _ lang.StepTimer) *result.Error {
 // StepPoint runs STEP POINT.
 func (a *Admin) StepPoint(call *stmt.Call, _ lang.StepPoint) *result.Error {
 	describe := a.eventDescriber(call)
-	v := enginehook.Engine.StepPoint(a.cluster)
+	v := a.cluster.Tooling().StepPoint()
 	a.Host.RecordStop(v.Whole)
 	if v.Taken == 0 {
 		call.Tell(nothingToStep)

@@ -9,7 +9,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/engineapi/errcode"
-	"conclave/internal/engineapi/hooktype"
 	"conclave/repl/internal/extension"
 	"conclave/repl/internal/retry"
 	"conclave/repl/lang"
@@ -22,8 +21,6 @@ import (
 
 // This file runs the sagas that have a TIMEOUT (rules J7 and J8 in docs/reference/sagas.md). An
 // expiry is a job without a session that compensates a saga at its deadline.
-
-var sagaHooks = saga.Internal(hooktype.Key{})
 
 // sagaEnv adapts a Runner to the interface through which package saga learns of time and deadlines.
 type sagaEnv struct{ r *Runner }
@@ -111,7 +108,7 @@ func (r *Runner) startExpiry(d deadline) {
 	if owner, _ := r.Host.Session(d.owner); owner != nil {
 		client.Home = owner.Home
 	}
-	run := &SagaRun{call: sagaHooks.Expire(sagaEnv{r}, d.name, d.isRepeat), returned: true, detached: true}
+	run := &SagaRun{call: saga.Expire(sagaEnv{r}, d.name, d.isRepeat), returned: true, detached: true}
 	run.deadline = d
 	run.job = job{program: run.call, owner: run, client: client, isExpiry: true}
 	r.expiring = &run.job
@@ -142,14 +139,14 @@ func (r *Runner) retireDeadline(h *saga.Handle) {
 	}
 	owner, _ := r.Host.Session(h.Known.Owner)
 	if h.Known.Expired && owner != nil && owner.Saga != nil {
-		_ = sagaHooks.CheckExpiry(owner.Saga) // the owner's next statement returns the error
+		_ = owner.Saga.CheckExpiry() // the owner's next statement returns the error
 	}
 }
 
 // timeLeft returns the time until the deadline of a DO or SAGA END, and whether the job has one.
 func (j *job) timeLeft() (time.Duration, bool) {
 	if call, ok := j.program.(*saga.Call); ok {
-		return sagaHooks.TimeLeft(call)
+		return call.TimeLeft()
 	}
 	return 0, false
 }
@@ -189,7 +186,7 @@ func (r *Runner) interruptAtDeadline() {
 		j := &run.job
 		j.retryAt = 0
 		// A saga with a pivot does not expire (J4), so its statement only gets a last attempt.
-		if sagaHooks.Pivot(run.call.Known) == 0 {
+		if run.call.Known.Pivot() == 0 {
 			if err := j.cancelAttempt(); err == nil || once.Unknown(err) {
 				j.Retry(retry.Working, cmp.Or(err, error(errDeadline)))
 			}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 )
 
 // lockWaits ends the backoff of a job when the lock that it has met is released. Under wait-die, or
@@ -45,14 +44,14 @@ func (l *lockWait) update(cluster *engine.Cluster, err error) {
 	hasMetLock := cause.Kind == engine.ErrDeadlock || cause.Kind == engine.ErrLocked
 	// After a release, another waiter may write the key first.
 	hasLostRace := cause.Kind == engine.ErrConflict && l.wasWoken
-	isEarlierLocked := earlierKey != "" && !enginehook.Engine.IsUnlocked(cluster, earlierKey)
+	isEarlierLocked := earlierKey != "" && !cluster.Tooling().IsUnlocked(earlierKey)
 	switch {
 	case !hasMetLock && !hasLostRace:
 	// The attempt has met a brief lock, such as another job's, before it reached the lasting one.
 	case isEarlierLocked && l.blocker < cause.Other:
 		l.key = earlierKey
 	// There is no release to wait for, and retries at once might never end.
-	case l.wasWoken && cause.Other == l.blocker && enginehook.Engine.IsUnlocked(cluster, cause.Key):
+	case l.wasWoken && cause.Other == l.blocker && cluster.Tooling().IsUnlocked(cause.Key):
 	default:
 		l.key = cause.Key
 		l.blocker = cause.Other
@@ -101,7 +100,7 @@ func (g *lockGroup) nextReleased() *job {
 	}
 	g.rotation = (g.rotation + 1) % len(g.jobs)
 	for _, j := range []*job{g.jobs[0], g.jobs[g.rotation]} {
-		if g.isWaiting(j) && enginehook.Engine.IsUnlocked(j.runner.cluster, j.lock.key) {
+		if g.isWaiting(j) && j.runner.cluster.Tooling().IsUnlocked(j.lock.key) {
 			return j
 		}
 	}

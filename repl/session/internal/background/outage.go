@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/protocol/repair"
 	"conclave/repl/saga"
 	"conclave/repl/session/internal/errs"
@@ -19,7 +18,7 @@ func (r *Runner) rediagnose(err error) error {
 	if len(d.Need.Ranges) == 0 || !errors.As(err, &earlier) {
 		return err
 	}
-	d.Plan = enginehook.Engine.PlanRepair(r.cluster, d.Need)
+	d.Plan = r.cluster.Tooling().PlanRepair(d.Need)
 	// A saga or a service finds in its record whether the earlier attempt has committed.
 	if d.Effect == repair.MayHaveCommitted {
 		d.Effect = repair.NothingCommitted

@@ -68,7 +68,7 @@ func (r *Runner) newSagaCall(c *stmt.Client, st lang.Stmt) (*saga.Call, *result.
 	_, isCancel := st.(lang.SagaCancel)
 	var expired error
 	if c.Saga != nil {
-		expired = sagaHooks.CheckExpiry(c.Saga)
+		expired = c.Saga.CheckExpiry()
 	}
 	switch hasSaga := c.Saga != nil && c.Saga.Mine; {
 	case c.Txn != nil:
@@ -105,7 +105,7 @@ func (r *Runner) newSagaCall(c *stmt.Client, st lang.Stmt) (*saga.Call, *result.
 func (r *Runner) takeSaga(c *stmt.Client, st lang.Saga) (call *saga.Call, _ *result.Error) {
 	switch {
 	case r.cluster != nil:
-		call = sagaHooks.Take(sagaEnv{r}, sagaEnv{r}, st.Name, c.Name, st.Timeout.D)
+		call = saga.TakeWithDeadline(sagaEnv{r}, sagaEnv{r}, st.Name, c.Name, st.Timeout.D)
 	case st.HasTimeout:
 		return nil, errs.New(errcode.Unsupported, "TIMEOUT needs the simulated cluster: on a real "+
 			"database, nothing would compensate the saga once conclave has exited.").
@@ -123,7 +123,7 @@ func (r *Runner) takeSaga(c *stmt.Client, st lang.Saga) (call *saga.Call, _ *res
 
 // IsFenced reports whether a client has found that its saga's record belongs to another turn.
 func IsFenced(c *stmt.Client) bool {
-	return c.Saga != nil && sagaHooks.IsFenced(c.Saga, c.Saga.Known)
+	return c.Saga != nil && c.Saga.IsFenced(c.Saga.Known)
 }
 
 // Disconnect handles a crash of client c. Its saga statements in flight pass to orphan, a copy of
@@ -145,16 +145,16 @@ func (r *Runner) Disconnect(c, orphan *stmt.Client) {
 func (run *SagaRun) prepareRead(record string) error {
 	r := run.job.runner
 	if run.detached && record != r.newest(run.call.Key()) && !run.hasOtherCancel() {
-		return sagaHooks.CheckSnapshot(run.call, record)
+		return run.call.CheckSnapshot(record)
 	}
 	cluster := r.cluster
-	if cluster == nil || !sagaHooks.IsUnanswered(run.call) {
+	if cluster == nil || !run.call.IsUnanswered() {
 		return nil
 	}
 	// If the name has been used again, the record no longer shows what this run has done.
 	hasCommitted := func(txn backend.Txn) bool { return cluster.Outcome(txn.ID()) == view.OutcomeCommitted }
 	if slices.ContainsFunc(run.job.unanswered, hasCommitted) {
-		sagaHooks.Confirm(run.call)
+		run.call.Confirm()
 	}
 	return nil
 }
@@ -166,7 +166,7 @@ func (run *SagaRun) hasOtherCancel() bool {
 	return slices.ContainsFunc(r.jobs.byKey[run.call.Key()], func(j *job) bool {
 		other, isSaga := j.owner.(*SagaRun)
 		isCancel := isSaga && other.detached && !j.isExpiry
-		return isCancel && other != run && sagaHooks.Owns(other.call.Handle, r.latestRecord(run.call.Name))
+		return isCancel && other != run && other.call.Handle.Owns(r.latestRecord(run.call.Name))
 	})
 }
 
@@ -189,7 +189,7 @@ func (run *SagaRun) noteEnding() {
 	call := run.call
 	endings := run.job.runner.endings
 	known := &call.Known
-	if call.Err == nil && sagaHooks.IsFenced(call.Handle, *known) {
+	if call.Err == nil && call.Handle.IsFenced(*known) {
 		return
 	}
 	if call.Err == nil && (!known.State.Over() || call.Told == "") {
@@ -265,7 +265,7 @@ func (r *Runner) noteOvertakenCancels(h *saga.Handle) {
 func (run *SagaRun) noteOvertaken(record saga.Record) {
 	action := "has taken it over"
 	switch {
-	case !sagaHooks.IsUnrecordedCancel(run.call), run.reportedState == record.State:
+	case !run.call.IsUnrecordedCancel(), run.reportedState == record.State:
 		return
 	case record.State == saga.Done:
 		action = "has completed it"

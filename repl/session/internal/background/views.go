@@ -120,7 +120,7 @@ func (r *Runner) sagaView(name string) SagaView {
 		}
 		if step, running := call.Running(); running && !slices.Contains(v.Steps, step) {
 			v.Running = step.Label
-		} else if call.Undoing() && !sagaHooks.IsFenced(call.Handle, v.Record) {
+		} else if call.Undoing() && !call.Handle.IsFenced(v.Record) {
 			v.State = saga.Undoing
 		}
 	}
@@ -189,7 +189,7 @@ func (r *Runner) expiryOf(v SagaView) string {
 		return expiryExpired
 	case v.Timeout == 0, v.State != saga.Open && !r.hasUnrecordedCancel(v):
 		return ""
-	case sagaHooks.Pivot(v.Record) > 0:
+	case v.Record.Pivot() > 0:
 		return expiryDisabled
 	case v.Deadline <= r.now():
 		return expiryOverdue
@@ -224,7 +224,7 @@ func (r *Runner) whyExpiry(v SagaView) string {
 		return fmt.Sprintf(" The saga expired: it had not ended by its deadline at %s.", v.Deadline)
 	case expiryDisabled:
 		return fmt.Sprintf(" Step %d has no UNDO, so the saga stays open after its deadline at %s.",
-			sagaHooks.Pivot(v.Record), v.Deadline)
+			v.Record.Pivot(), v.Deadline)
 	}
 	return ""
 }
@@ -350,7 +350,7 @@ func (r *Runner) whySaga(v SagaView) string {
 			undo = phrase.Clip(step.Undo)
 		}
 		next = fmt.Sprintf("%s failed: fix the data, then SAGA %s retries it.", undo, name)
-	case v.State == saga.Open && !v.Left && sagaHooks.Pivot(v.Record) != 0: // SAGA CANCEL would fail (rule J4)
+	case v.State == saga.Open && !v.Left && v.Record.Pivot() != 0: // SAGA CANCEL would fail (rule J4)
 		next = "It waits for DO or SAGA END in " + v.Owner + "."
 	case v.State == saga.Open && !v.Left:
 		next = "It waits for DO, SAGA END or SAGA CANCEL in " + v.Owner + "."

@@ -11,7 +11,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/cycles"
 	"conclave/internal/engineapi/anomalyname"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/text/phrase"
@@ -94,11 +93,11 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 }
 
 // search checks the history of the simulated cluster, or else that of a real database.
-func (in *Inspector) search(level engine.Level) enginehook.Search {
+func (in *Inspector) search(level engine.Level) engine.AnomalySearch {
 	if in.Cluster == nil {
-		return enginehook.Search{Anomalies: in.Records.Check(level)}
+		return engine.AnomalySearch{Anomalies: in.Records.Check(level)}
 	}
-	return enginehook.Engine.Search(in.Cluster, level)
+	return in.Cluster.Tooling().Search(level)
 }
 
 // isLostUpdate reports whether the reader of a stale read has overwritten the write that it missed. The
@@ -128,8 +127,8 @@ func (in *Inspector) allowCancel() (end func()) {
 	if in.Cluster == nil {
 		return func() {}
 	}
-	enginehook.Engine.CancelHistoryWhen(in.Cluster, in.Cancelled)
-	return func() { enginehook.Engine.CancelHistoryWhen(in.Cluster, nil) }
+	in.Cluster.Tooling().CancelHistoryWhen(in.Cancelled)
+	return func() { in.Cluster.Tooling().CancelHistoryWhen(nil) }
 }
 
 // history returns the retained part of the history.

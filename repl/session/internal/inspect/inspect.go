@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/engineapi/errcode"
 	"conclave/internal/osfile/userfile"
 	"conclave/internal/sessionapi/txnname"
@@ -53,7 +52,7 @@ func (in *Inspector) StatusOf(txn uint64) (engine.StatusView, *result.Error) {
 func (in *Inspector) adviseOfTxns(err *result.Error) {
 	first, latest := uint64(1), in.LatestTxn
 	if in.Cluster != nil {
-		first, latest = enginehook.Engine.TxnSpan(in.Cluster)
+		first, latest = in.Cluster.Tooling().TxnSpan()
 	}
 	name := func(txn uint64) string { return phrase.TxnOf(phrase.Txn(txn), in.TxnNames(txn).Session) }
 	switch {

@@ -9,7 +9,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/enginehook"
 	"conclave/internal/sessionapi/walrows"
 	"conclave/internal/text/phrase"
 	"conclave/repl/explain"
@@ -27,7 +26,7 @@ import (
 func (in *Inspector) Nodes(call *stmt.Call, _ lang.Nodes) *result.Error {
 	t := call.Table("node", "state", "ranges:n", "indoubt:n", "armed:l")
 	for _, v := range in.Cluster.NodeViews() {
-		if enginehook.Engine.HasNoVote(in.Cluster, v.Node) {
+		if in.Cluster.Tooling().HasNoVote(v.Node) {
 			v.Armed = append(v.Armed, "vote no")
 		}
 		t.Add(v.Node, v.State, v.Ranges, v.InDoubt, v.Armed)
@@ -138,7 +137,7 @@ func (in *Inspector) Wal(call *stmt.Call, st lang.Wal) *result.Error {
 // noteOnSites names the site of each range, because a coordinator's records list ranges. It returns "" unless
 // this is a cluster of sites without replicas.
 func noteOnSites(c *engine.Cluster) string {
-	if c.Replicas() > 1 || enginehook.Engine.SiteKeys(c) == nil {
+	if c.Replicas() > 1 || c.Tooling().SiteKeys() == nil {
 		return ""
 	}
 	var sites []string

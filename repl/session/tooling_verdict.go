@@ -6,8 +6,8 @@ import "conclave/repl/session/internal/settings"
 
 // TxnSetting returns the ID of a session's open transaction, and the value of the setting isolation, mode
 // or protocol with which that runs. The ID is 0 if the session has no open transaction.
-func (hooks) TxnSetting(s *Sessions, session, name string) (txn uint64, value string) {
-	c := s.clients.find(session)
+func (t Tooling) TxnSetting(session, name string) (txn uint64, value string) {
+	c := t.sessions.clients.find(session)
 	if c == nil || c.Txn == nil {
 		return 0, ""
 	}
@@ -22,8 +22,8 @@ func (c *client) txnSettings() settings.Settings {
 
 // CanCommitWrites reports whether a session's open transaction has written, and a COMMIT could run
 // now: the transaction has not failed, and no statement of the session is waiting.
-func (hooks) CanCommitWrites(s *Sessions, session string) bool {
-	c := s.clients.find(session)
+func (t Tooling) CanCommitWrites(session string) bool {
+	c := t.sessions.clients.find(session)
 	if c == nil || c.Txn == nil {
 		return false
 	}
@@ -32,4 +32,4 @@ func (hooks) CanCommitWrites(s *Sessions, session string) bool {
 
 // FailedStatement returns the Session and the Statement of the result that has caused f. Both are "" if f is
 // no error of a statement.
-func (hooks) FailedStatement(f Failure) (session, statement string) { return f.session, f.canonical }
+func (f Failure) FailedStatement() (session, statement string) { return f.session, f.canonical }

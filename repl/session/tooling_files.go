@@ -7,9 +7,9 @@ import (
 )
 
 // ResolvePath returns the path of the file that a statement of script calls name.
-func (hooks) ResolvePath(script, name string) string { return stmt.Path(Place{File: script}, name) }
+func ResolvePath(script, name string) string { return stmt.Path(Place{File: script}, name) }
 
 // HasOutsideEffect reports whether st writes a file, or lets a later COMMIT call another process.
-func (hooks) HasOutsideEffect(st lang.Stmt) bool {
+func HasOutsideEffect(st lang.Stmt) bool {
 	return journal.TraitsOf(st).Has(journal.OutsideEffect)
 }

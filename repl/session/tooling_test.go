@@ -15,8 +15,6 @@ import (
 
 // These tests call what the prompt, the dashboard, the web page and the model checker use of the sessions.
 
-var internal hooks
-
 // newAfter returns sessions that have run a script. A line may start with <control>, as in TestRules.
 func newAfter(t *testing.T, script string) *Sessions {
 	s := newOnEngine(t, Config{})
@@ -42,7 +40,7 @@ func TestSavedWorkCanBeContinued(t *testing.T) {
 		{"the user's AUTO OFF stays", "<control> AUTO OFF; AUTO ON\nAUTO OFF", "", "GET z => WAITING"},
 		{"a crash point stays armed", "KILL n2 AT votes.in", "", "NODES => armed=votes.in; KILL CLEAR"},
 	} {
-		saved, err := internal.SavedWork(newAfter(t, c.script), "f.kv")
+		saved, err := newAfter(t, c.script).Tooling().SavedWork("f.kv")
 		if err != nil || (saved == nil) != (c.check == "") {
 			t.Errorf("%s: got %q, %v", c.rule, saved, err)
 		} else if saved != nil {
@@ -77,7 +75,7 @@ func TestDroppedJournalAllowsNoReturn(t *testing.T) {
 	mark := s.Mark()
 	exec(t, s, "PUT a 2; PUT a 3")
 	s.Unsteer(mark)
-	if internal.CanReturn(s) || s.Return(s.Mark()) == nil {
+	if s.Tooling().CanReturn() || s.Return(s.Mark()) == nil {
 		t.Error("Return is available")
 	}
 	mustPass(t, s, "GET a => 3")
@@ -113,7 +111,7 @@ func TestPlayingDescribesTheLatestSchedule(t *testing.T) {
 		"KILL n3; PLAY r1(z) r2(A)":                                      "-1 -1 true false [1 2]",
 		"PLAY w1(A) w2(A) c1 c2":                                         "-1 -1 true false [1 2]",
 	} {
-		v := internal.Playing(newAfter(t, script))
+		v := newAfter(t, script).Tooling().Playing()
 		if got := fmt.Sprint(v.Next, v.Running, v.IsOver, v.HasFailedByFault, slices.Sorted(slices.Values(v.Txns))); got != want {
 			t.Errorf("%q: got %s, want %s", script, got, want)
 		}
@@ -146,34 +144,34 @@ func TestFingerprintsTellStatesApart(t *testing.T) {
 func TestSessionOfConnection(t *testing.T) {
 	s := newAfter(t, "USE b ON n2; USE main; BEGIN; LOCK x; KILL n2")
 	s.SetPolicy(KeepGoing)
-	txn, err := internal.BeginTxn(s, "b", engine.TxnOptions{})
+	txn, err := s.Tooling().BeginTxn("b", engine.TxnOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	ticket := txn.Submit(engine.Op{Kind: engine.OpLock, Key: "x"})
 	s.cluster.Settle(ticket)
-	internal.SetWaiting(s, "b", "UPDATE t", ticket)
+	s.Tooling().SetWaiting("b", "UPDATE t", ticket)
 	checkRule(t, s, nil, "TXNS => session=b coordinator=n3; WHY b\n+ UPDATE t")
-	internal.SetWaiting(s, "b", "", nil)
-	internal.RemoveSession(s, "b")
+	s.Tooling().SetWaiting("b", "", nil)
+	s.Tooling().RemoveSession("b")
 	mustPass(t, s, "ROLLBACK; AWAIT b")
-	internal.EndTxn(s, "b")
-	internal.RemoveSession(s, "b")
-	internal.RemoveSession(s, mainSession)
+	s.Tooling().EndTxn("b")
+	s.Tooling().RemoveSession("b")
+	s.Tooling().RemoveSession(mainSession)
 	checkRule(t, s, nil, "TXNS => session=b; AWAIT b => NO_SUCH_SESSION\n+ Sessions: main.")
 }
 
 func TestPromptFollowsHaltedScript(t *testing.T) {
 	s := newOnEngine(t, Config{Policy: Stop})
 	exec(t, s, "a: GET x\nb: GTE x\na: COMMIT")
-	internal.EndScript(s, hooktype.UserFollows)
-	internal.LeaveOut(s, parse(t, "GET a => 1; GET b"))
+	s.Tooling().EndScript(hooktype.UserFollows)
+	s.Tooling().LeaveOut(parse(t, "GET a => 1; GET b"))
 	const want = "at least 2 statements were not run. To go on, correct line 2.A file is checked"
-	if got := strings.Join(internal.ScriptReport(s).Describe(true), ""); !strings.HasPrefix(got, want) {
+	if got := strings.Join(s.Tooling().ScriptReport().Describe(true), ""); !strings.HasPrefix(got, want) {
 		t.Errorf("got %s, want %s", got, want)
 	}
-	internal.TakeFailures(s)
-	internal.ForgetScript(s)
+	s.Tooling().TakeFailures()
+	s.Tooling().ForgetScript()
 	s.SetPolicy(Prompt)
 	if len(exec(t, s, "COMMIT; GET a")) != 2 || s.Failures() != nil {
 		t.Errorf("the prompt has halted, or has the failures %v", s.Failures())
@@ -183,15 +181,15 @@ func TestPromptFollowsHaltedScript(t *testing.T) {
 func TestFailuresAreTakenInOrder(t *testing.T) {
 	s := newOnEngine(t, Config{Policy: KeepGoing})
 	exec(t, s, "idle: COMMIT\nCOMMIT\nCOMMIT")
-	if taken := internal.TakeFailures(s); len(taken) > 0 {
+	if taken := s.Tooling().TakeFailures(); len(taken) > 0 {
 		t.Errorf("%v is taken before the open error of line 1", taken)
 	}
 	exec(t, s, strings.Repeat("COMMIT\n", maxHeldFailures+1))
-	if taken := internal.TakeFailures(s); len(taken) != 2 || len(s.heldFailures) != maxHeldFailures {
+	if taken := s.Tooling().TakeFailures(); len(taken) != 2 || len(s.heldFailures) != maxHeldFailures {
 		t.Errorf("%d failures are taken, and %d held", len(taken), len(s.heldFailures))
 	}
-	internal.EndScript(s, hooktype.UserFollows)
-	taken := internal.TakeFailures(s)
+	s.Tooling().EndScript(hooktype.UserFollows)
+	taken := s.Tooling().TakeFailures()
 	if len(taken) != maxHeldFailures+2 || !slices.IsSortedFunc(taken, func(a, b Failure) int { return a.order - b.order }) {
 		t.Errorf("%d failures are taken at the end, or they are out of order", len(taken))
 	}
@@ -201,8 +199,8 @@ func TestOnlyFailedBeginWarnsOfAutocommit(t *testing.T) {
 	for script, want := range map[string]bool{"KILL n2; BEGIN ON n2": true, "BEGIN; BEGIN": false, "COMMIT": false} {
 		s := newOnEngine(t, Config{Policy: Stop})
 		exec(t, s, script)
-		internal.EndScript(s, hooktype.UserFollows)
-		got := strings.Join(internal.ScriptReport(s).Describe(true), "\n")
+		s.Tooling().EndScript(hooktype.UserFollows)
+		got := strings.Join(s.Tooling().ScriptReport().Describe(true), "\n")
 		if !strings.HasPrefix(got, "the rest of the input") || strings.Contains(got, "autocommit") != want {
 			t.Errorf("%s: got %s", script, got)
 		}
@@ -240,7 +238,7 @@ func TestAnalysesRefuseWhatTheyCannotRepeat(t *testing.T) {
 
 func TestDrainAndSettleEmitEveryResumedResult(t *testing.T) {
 	for name, collect := range map[string]func(*Sessions, func(*Result)){
-		"Settle": internal.Settle,
+		"Settle": func(s *Sessions, emit func(*Result)) { s.Tooling().Settle(emit) },
 		"Drain": func(s *Sessions, emit func(*Result)) {
 			s.cluster.Run(0)
 			s.Drain(emit)
@@ -291,7 +289,7 @@ func TestUnsteerIgnoresTheMarkOfAnotherJournal(t *testing.T) {
 }
 
 func TestStepsOfAnInterfaceDoNotFillTheJournal(t *testing.T) {
-	if !internal.CanReturn(newAfter(t, "SET journal 2; PUT a 1\n<control> AUTO OFF; STEP; AUTO ON")) {
+	if !newAfter(t, "SET journal 2; PUT a 1\n<control> AUTO OFF; STEP; AUTO ON").Tooling().CanReturn() {
 		t.Error("the journal was dropped")
 	}
 }
@@ -313,10 +311,10 @@ func TestScriptHaltsOnlyBeforeAStatementOfTheFailedSession(t *testing.T) {
 		s := newOnEngine(t, Config{Policy: Stop})
 		exec(t, s, c.past)
 		s.SetPolicy(c.policy)
-		if got := internal.HaltsBefore(s, parse(t, c.next)[0]); got != c.want {
+		if got := s.Tooling().HaltsBefore(parse(t, c.next)[0]); got != c.want {
 			t.Errorf("%+v: got %t", c, got)
 		}
-		if s.SetPolicy(KeepGoing); s.Halted() || internal.ScriptReport(s).Describe(true) != nil {
+		if s.SetPolicy(KeepGoing); s.Halted() || s.Tooling().ScriptReport().Describe(true) != nil {
 			t.Errorf("%+v: the script does not resume", c)
 		}
 	}

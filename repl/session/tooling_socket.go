@@ -16,11 +16,12 @@ import (
 // up to date.
 
 // AddSession creates a session, unless it exists.
-func (hooks) AddSession(s *Sessions, name string) { s.clients.resolve(name) }
+func (t Tooling) AddSession(name string) { t.sessions.clients.resolve(name) }
 
 // RemoveSession forgets a session that has no transaction and is not waiting, so that a server does
 // not accumulate those of closed connections. It is not journaled. The current session stays.
-func (hooks) RemoveSession(s *Sessions, name string) {
+func (t Tooling) RemoveSession(name string) {
+	s := t.sessions
 	c := s.clients.find(name)
 	if c == nil || c == s.clients.current || c.Txn != nil || len(c.waits) > 0 {
 		return
@@ -30,16 +31,18 @@ func (hooks) RemoveSession(s *Sessions, name string) {
 }
 
 // Catalog returns the schemas that all sessions share.
-func (hooks) Catalog(s *Sessions) *sql.Catalog { return s.catalog }
+func (t Tooling) Catalog() *sql.Catalog { return t.sessions.catalog }
 
 // Placer returns the cluster as the next SQL statement of a session sees it.
-func (hooks) Placer(s *Sessions, name string) *placement.Placer {
+func (t Tooling) Placer(name string) *placement.Placer {
+	s := t.sessions
 	s.startCounters = s.counters()
 	return s.clients.find(name).placer(s)
 }
 
 // BeginTxn begins a transaction on the session's coordinator, and makes it the session's.
-func (hooks) BeginTxn(s *Sessions, name string, o engine.TxnOptions) (*engine.Txn, *Error) {
+func (t Tooling) BeginTxn(name string, o engine.TxnOptions) (*engine.Txn, *Error) {
+	s := t.sessions
 	c := s.clients.find(name)
 	s.startCounters = s.counters()
 	node, _, unavailable := s.coordinatorFor(&c.Client)
@@ -58,23 +61,23 @@ func (hooks) BeginTxn(s *Sessions, name string, o engine.TxnOptions) (*engine.Tx
 }
 
 // AddOwner records that a transaction belongs to a session.
-func (hooks) AddOwner(s *Sessions, name string, txn uint64) { s.owners.add(txn, name) }
+func (t Tooling) AddOwner(name string, txn uint64) { t.sessions.owners.add(txn, name) }
 
 // EndTxn forgets the transaction of BeginTxn.
-func (hooks) EndTxn(s *Sessions, name string) { s.clients.find(name).Txn = nil }
+func (t Tooling) EndTxn(name string) { t.sessions.clients.find(name).Txn = nil }
 
 // AddRollbackCause tells WHY the cause of a transaction's rollback. The cause can follow "because".
-func (hooks) AddRollbackCause(s *Sessions, txn uint64, cause string) {
-	s.rollbackCauses.add(txn, cause)
+func (t Tooling) AddRollbackCause(txn uint64, cause string) {
+	t.sessions.rollbackCauses.add(txn, cause)
 }
 
 // DescribeAsCause words the error of a statement for AddRollbackCause.
-func (hooks) DescribeAsCause(err *Error) string { return describeAsCause(err) }
+func DescribeAsCause(err *Error) string { return describeAsCause(err) }
 
 // SetWaiting shows the session as blocked in a statement or, if ticket is nil, as not blocked. The
 // caller takes the ticket's result.
-func (hooks) SetWaiting(s *Sessions, name, statement string, ticket *engine.Ticket) {
-	c := s.clients.find(name)
+func (t Tooling) SetWaiting(name, statement string, ticket *engine.Ticket) {
+	c := t.sessions.clients.find(name)
 	c.waits = nil
 	if ticket != nil {
 		w := &wait{client: c, ticket: clusterTicket{ticket}, entry: -1}
@@ -85,8 +88,8 @@ func (hooks) SetWaiting(s *Sessions, name, statement string, ticket *engine.Tick
 }
 
 // SetLastResult sets the result that the dashboard shows for a session.
-func (hooks) SetLastResult(s *Sessions, name string, r *Result) {
-	c := s.clients.find(name)
+func (t Tooling) SetLastResult(name string, r *Result) {
+	c := t.sessions.clients.find(name)
 	c.last, c.lastCall, c.lastEntry = r, nil, -1
 }
 
@@ -94,4 +97,4 @@ func (hooks) SetLastResult(s *Sessions, name string, r *Result) {
 type setReviewer = func(lang.Set) (limit verdict.Limit, isIgnored bool)
 
 // ReviewSets makes each SET ask review first.
-func (hooks) ReviewSets(s *Sessions, review setReviewer) { s.config.reviewSet = review }
+func (t Tooling) ReviewSets(review setReviewer) { t.sessions.config.reviewSet = review }

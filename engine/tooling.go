@@ -1,0 +1,31 @@
+package engine
+
+import (
+	"conclave/engine/internal/participant"
+	"conclave/internal/engineapi/hooktype"
+)
+
+// Tooling has the operations on a cluster that only conclave's own packages need. It is no part of
+// the supported API: its methods may change in any release. Each is in the file of its subject.
+type Tooling struct{ cluster *Cluster }
+
+// Tooling returns the operations that are outside the supported API.
+func (c *Cluster) Tooling() Tooling { return Tooling{c} }
+
+// Pointee returns nil pointers to the engine's one struct with an unsafe.Pointer, and to the type
+// behind it. BACK and EXPLORE restore memory by reflection, which cannot see that type. They
+// are not of type reflect.Type; see "Compile time" in contributing.md.
+func Pointee() (owner, pointee any) { return participant.Pointee() }
+
+// Leftovers describes the state that has outlived its transaction. See [node.World.Leftovers] for
+// the moments at which there must be none.
+func (t Tooling) Leftovers() []string {
+	defer lock(t.cluster).Unlock()
+	return worldOf(t.cluster).Leftovers()
+}
+
+// Tune sets the options that users cannot set.
+func (t Tooling) Tune(tuning hooktype.Tuning) {
+	defer lock(t.cluster).Unlock()
+	worldOf(t.cluster).Tune(tuning)
+}
