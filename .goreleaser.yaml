@@ -5,15 +5,15 @@ project_name: conclave
 before:
   hooks:
     # The manual includes Go files. The underscore hides them from ./...
-    - go run -ldflags=-X=conclave/internal/text/version.Name={{ .Version }} ./internal/release build/_extras
-    - go run -ldflags=-X=conclave/internal/text/version.Name={{ .Version }} ./internal/web/build -o build/site
+    - go run -ldflags=-X=conclave/util/text/version.Name={{ .Version }} ./internal/release build/_extras
+    - go run -ldflags=-X=conclave/util/text/version.Name={{ .Version }} ./internal/web/build -o build/site
 
 builds:
   - env: [CGO_ENABLED=0]
     goos: [linux, darwin, windows]
     goarch: [amd64, arm64]
     flags: [-trimpath]
-    ldflags: ["-s -w -X=conclave/internal/text/version.Name={{ .Version }}"]
+    ldflags: ["-s -w -X=conclave/util/text/version.Name={{ .Version }}"]
     mod_timestamp: "{{ .CommitTimestamp }}"
 
 archives:

@@ -13,7 +13,7 @@ import (
 
 	"conclave/engine"
 	kit "conclave/engine/enginetest"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // These black-box tests cover what a Go program that imports the engine can rely on. They are in

@@ -8,7 +8,7 @@ updates:
       - /
       - /engine/internal/peers
       - /engine/internal/raft/etcd
-      - /repl/sql/sqlite
+      - /sql/sqlite
       - /repl/stores
     schedule:
       interval: weekly

@@ -7,7 +7,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/enginetest"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // checkedWorkload runs transactions for a check. It is also their filter, which selects nothing.

@@ -8,8 +8,8 @@ import (
 	"conclave/engine/internal/clock"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/inspect"
+	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
-	"conclave/internal/protocol/timestamp"
 )
 
 // TimestampSource is where timestamps come from. It cannot change once one has been allocated.

@@ -16,7 +16,7 @@ import (
 	"conclave/engine/internal/trace"
 	"conclave/engine/internal/vfs"
 	"conclave/engine/internal/wal"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // MaxNodes is the largest number of nodes in a cluster.

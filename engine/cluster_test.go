@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
+	"conclave/engine/tooling"
 )
 
 func TestBoundsOfOptions(t *testing.T) {
@@ -54,7 +54,7 @@ func TestReductionsNeedAllTheirConditions(t *testing.T) {
 		if lacks != "readers" {
 			h.Explorer().TrackReadOnly()
 		}
-		h.Explorer().Reduce(hooktype.Reductions{On: true})
+		h.Explorer().Reduce(tooling.Reductions{On: true})
 		if isOn := h.world.Reductions.On; isOn != (lacks == "") {
 			t.Errorf("without %q, the reductions are on: %t", lacks, isOn)
 		}

@@ -7,13 +7,13 @@ import (
 	"testing"
 	"time"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/sim"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // The following tests check the crash table of protocol.md. A transaction writes a on n1 and z on n3,

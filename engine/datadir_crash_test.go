@@ -23,8 +23,8 @@ import (
 	"conclave/engine/internal/vfs"
 	"conclave/engine/internal/vfs/memfs"
 	"conclave/engine/view"
-	"conclave/internal/osfile/livecopy"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/osfile/livecopy"
+	"conclave/util/testutil/testsize"
 )
 
 // These tests crash a cluster with a data folder, or fail its disk, and check that no

@@ -23,7 +23,7 @@ import (
 	"conclave/engine/internal/datadir"
 	"conclave/engine/internal/vfs"
 	"conclave/engine/internal/vfs/memfs"
-	"conclave/internal/osfile/livecopy"
+	"conclave/util/osfile/livecopy"
 )
 
 // The following tests copy, move, mix, delete and back up data folders.

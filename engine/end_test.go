@@ -2,8 +2,8 @@ package engine_test
 
 import (
 	"conclave/engine"
-	"conclave/internal/engineapi/clustertest"
+	"conclave/engine/enginetest"
 )
 
 // The white-box tests cannot import clustertest, because that imports package engine.
-func init() { engine.CheckEnd = clustertest.CheckEnd }
+func init() { engine.CheckEnd = enginetest.CheckEnd }

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"conclave/engine/internal/transition"
+	"conclave/engine/tooling"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/hooktype"
 )
 
 // This file is the interface for the model checker (package repl/explore), which runs a script in
@@ -174,7 +174,7 @@ func (e *Explorer) TrackReadOnly() {
 // can offer fewer transitions and give more states the same fingerprint. It does nothing if ranges
 // are replicated, if garbage collection is on, or unless the history is recorded and TrackReadOnly
 // has been called.
-func (e *Explorer) Reduce(r hooktype.Reductions) {
+func (e *Explorer) Reduce(r tooling.Reductions) {
 	defer lock(e.cluster()).Unlock()
 	settings := worldOf(e.cluster()).Shared.Settings
 	clients := clientsOf(e.cluster())

@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // The tests in package engine are white-box tests: they run a cluster's events one at a time and

@@ -2,20 +2,20 @@ package engine
 
 import (
 	"conclave/engine/internal/check"
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // Coverage returns what Cluster.Check cannot see.
-func (t Tooling) Coverage() hooktype.Coverage {
+func (t Tooling) Coverage() tooling.Coverage {
 	defer lock(t.cluster).Unlock()
 	return clientsOf(t.cluster).History.Coverage()
 }
 
 // CoverageOf returns what CheckHistory cannot see.
-func CoverageOf(h *History) hooktype.Coverage { return check.CoverageOf(h) }
+func CoverageOf(h *History) tooling.Coverage { return check.CoverageOf(h) }
 
 // Invariants returns the present state of each invariant. It begins no transaction.
-func (t Tooling) Invariants() []hooktype.InvariantState {
+func (t Tooling) Invariants() []tooling.InvariantState {
 	defer lock(t.cluster).Unlock()
 	return clientsOf(t.cluster).History.Invariants()
 }

@@ -5,8 +5,8 @@ import (
 
 	"conclave/engine/internal/inspect"
 	"conclave/engine/internal/scheduler"
+	"conclave/engine/tooling"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/hooktype"
 )
 
 // NodeViews returns the nodes, in order.
@@ -201,7 +201,7 @@ func (t Tooling) LongWriteSets(
 }
 
 // Progress returns the state of a transaction on each live node.
-func (t Tooling) Progress(txn uint64) hooktype.ProgressByNode {
+func (t Tooling) Progress(txn uint64) tooling.ProgressByNode {
 	defer lock(t.cluster).Unlock()
 	return inspect.Progress(schedOf(t.cluster), txn)
 }

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"conclave/engine/internal/effect"
+	"conclave/engine/tooling"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/hooktype"
 )
 
 // commitUntilCrash begins a commit on n1 and n3, and crashes a node at a point of it. n2 coordinates.
@@ -123,7 +123,7 @@ func TestRepeatsNeverDisplaceADecision(t *testing.T) {
 		{name: "more kept repeats than fit", limit: 1000, numReaders: 30, maxKept: 3000, numSeconds: 20},
 		{name: "slow messages", limit: 1000, numReaders: 10, latency: 3 * time.Second, maxKept: 3000, numSeconds: 60},
 		{name: "long values", limit: 10_000, numReaders: 1, value: strings.Repeat("v", 1<<19), maxKept: 10_000, numSeconds: 8},
-		{name: "a whole trace", limit: hooktype.WholeTrace, numReaders: 1, maxKept: 11_000, numSeconds: 300},
+		{name: "a whole trace", limit: tooling.WholeTrace, numReaders: 1, maxKept: 11_000, numSeconds: 300},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -367,7 +367,7 @@ func TestStatusAfterHeuristicCommit(t *testing.T) {
 					t.Errorf("%s: got %s with %v, want %s with %v", when, got.Outcome, got.Heuristics, outcome, want)
 				}
 				for _, progress := range h.Cluster.Tooling().Progress(txn.ID())[test.target] {
-					if progress != hooktype.NoProgress {
+					if progress != tooling.NoProgress {
 						t.Errorf("%s: the target of the split counts as a participant", when)
 					}
 				}

@@ -17,7 +17,7 @@ import (
 	"conclave/engine/internal/mutex"
 	"conclave/engine/internal/sim"
 	"conclave/engine/view"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // Whether a write skips the mutex is not observable: not by its client, by other clients or by

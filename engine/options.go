@@ -9,8 +9,8 @@ import (
 	"conclave/engine/internal/clienterr"
 	"conclave/engine/internal/datadir"
 	"conclave/engine/internal/ranges"
-	"conclave/internal/protocol"
-	"conclave/internal/protocol/timestamp"
+	"conclave/engine/protocol"
+	"conclave/engine/protocol/timestamp"
 )
 
 // Isolation is the isolation level of a transaction (Berenson et al. 1995; Adya 1999):

@@ -9,15 +9,15 @@ import (
 	"testing"
 	"time"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/protocol"
-	"conclave/internal/testutil/fuzzseed"
-	"conclave/internal/testutil/testsize"
+	"conclave/engine/protocol"
+	"conclave/engine/tooling"
+	"conclave/util/testutil/fuzzseed"
+	"conclave/util/testutil/testsize"
 )
 
 // The following tests cover the replay of a log. Keys a, b and c are on n1, and z is on n3.
@@ -351,7 +351,7 @@ func TestParticipantOnlyNodeCheckpoints(t *testing.T) {
 func TestCheckpointAtSizeLimit(t *testing.T) {
 	logSizeWithLimit := func(limit int64) int64 {
 		h := newHarness(t, Options{})
-		h.world.Tune(hooktype.Tuning{MinCheckpointSize: limit})
+		h.world.Tune(tooling.Tuning{MinCheckpointSize: limit})
 		h.store("a", strings.Repeat("v", 1000))
 		h.advance(time.Second)
 		return h.world.Nodes[1].Log().Size()

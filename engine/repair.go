@@ -5,8 +5,8 @@ import (
 	"conclave/engine/internal/client"
 	"conclave/engine/internal/diagnose"
 	"conclave/engine/internal/inspect"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/protocol/repair"
 )
 
 // PlanRepair returns the present obstacles to a need, whose nodes must exist or have existed.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"conclave/engine/internal/vfs/memfs"
-	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/testutil/rulefile"
+	"conclave/engine/tooling"
+	"conclave/util/testutil/rulefile"
 )
 
 // The files in testdata/rules check the results, the timing and the views of a whole cluster. An
@@ -294,7 +294,7 @@ var ruleInputs = map[string]func(c *ruleCluster, args []string) any{
 		return links
 	},
 	"reduce": func(c *ruleCluster, fields []string) any {
-		worldOf(c.Cluster).Reductions = hooktype.Reductions{On: true}
+		worldOf(c.Cluster).Reductions = tooling.Reductions{On: true}
 		setFields(&worldOf(c.Cluster).Reductions, fields)
 		return nil
 	},

@@ -9,7 +9,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/enginetest"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // Deadlock detection on a chain of waiters costs a few messages per waiter, whether each waits for

@@ -6,14 +6,14 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/client"
 	"conclave/engine/internal/topology"
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // This file has what a textbook's example needs: CLUSTER SITES, chosen transaction IDs, and VOTE.
 
 // NewSites starts a cluster in memory, in which n1 holds no data and each item is on its site. The
 // keys must be valid and distinct, and o.Nodes must exceed the numbers of sites and of replicas.
-func NewSites(o Options, items []hooktype.SiteItem) (*Cluster, error) {
+func NewSites(o Options, items []tooling.SiteItem) (*Cluster, error) {
 	shape, err := o.shape()
 	if err != nil {
 		return nil, err

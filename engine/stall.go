@@ -2,7 +2,7 @@ package engine
 
 import (
 	"conclave/engine/internal/diagnose"
-	"conclave/internal/protocol/repair"
+	"conclave/engine/protocol/repair"
 )
 
 // StallSince reports whether a wait has given up since EventCount was events. If so, it also

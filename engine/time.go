@@ -5,7 +5,7 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/scheduler"
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // Settle runs the events that submitted operations have caused, as the REPL does after each
@@ -200,7 +200,7 @@ func (t Tooling) AtStop() bool {
 }
 
 // Pending describes the events and timers that are left.
-func (t Tooling) Pending() hooktype.Pending {
+func (t Tooling) Pending() tooling.Pending {
 	defer lock(t.cluster).Unlock()
 	return worldOf(t.cluster).Pending()
 }

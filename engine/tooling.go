@@ -2,7 +2,7 @@ package engine
 
 import (
 	"conclave/engine/internal/participant"
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // Tooling has the operations on a cluster that only conclave's own packages need. It is no part of
@@ -25,7 +25,7 @@ func (t Tooling) Leftovers() []string {
 }
 
 // Tune sets the options that users cannot set.
-func (t Tooling) Tune(tuning hooktype.Tuning) {
+func (t Tooling) Tune(tuning tooling.Tuning) {
 	defer lock(t.cluster).Unlock()
 	worldOf(t.cluster).Tune(tuning)
 }

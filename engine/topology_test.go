@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/vfs/memfs"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // REMOVE NODE says which transaction is in its way, and how to end that (rule N4).

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // increment returns a function for Update that adds 1 to each key, and counts its calls.

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"conclave/engine/internal/effect"
+	"conclave/engine/protocol/timestamp"
+	"conclave/engine/tooling"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/protocol/timestamp"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // In random runs, every view must agree with what the clients saw, with the trace, and with the
@@ -493,8 +493,8 @@ func (r *viewRun) checkReplica(v view.RaftReplica, want ReplicaView, limit int) 
 	if v.Role == view.RoleDown {
 		return
 	}
-	timer := lastOf(r.Cluster.Tooling().Pending().Timers, func(t hooktype.Timer) bool {
-		return t.TimerID == hooktype.TimerID{Node: v.Node, Purpose: hooktype.Election, Range: want.Range}
+	timer := lastOf(r.Cluster.Tooling().Pending().Timers, func(t tooling.Timer) bool {
+		return t.TimerID == tooling.TimerID{Node: v.Node, Purpose: tooling.Election, Range: want.Range}
 	})
 	r.expect("a replica has its own election timer", v.Deadline, timer.Deadline)
 	log := where(r.node(v.Node).log, func(e *TraceView) bool { return e.Range == want.Range })

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"conclave/engine/tooling"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/hooktype"
 )
 
 // The following checks of TestViewsOfRandomRuns compare the views with what the clients saw.
@@ -225,7 +225,7 @@ func (r *viewRun) checkInDoubt() {
 	for i, p := range parts {
 		x, span, ranges := r.txn(p.Txn), r.rangeNamed(p.Range), r.participantsOf(p)
 		r.expect("PREPARED has the client's writes in its range", view.Items(p.Payload.Writes), x.writesBetween(span.From, span.To))
-		r.expect("an undecided range has no outcome", r.Cluster.Tooling().Progress(p.Txn)[p.Node][p.Range], hooktype.Prepared)
+		r.expect("an undecided range has no outcome", r.Cluster.Tooling().Progress(p.Txn)[p.Node][p.Range], tooling.Prepared)
 		got := doubts[i]
 		want := got
 		want.Txn = p.Txn

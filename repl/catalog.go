@@ -3,15 +3,14 @@ package repl
 import (
 	"io/fs"
 
-	"conclave/internal/course/exercise"
-	"conclave/internal/osfile/paths"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/extension"
+	"conclave/repl/course/exercise"
+	"conclave/repl/course/lesson"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
 	"conclave/repl/session"
-	"conclave/repl/sql"
 	"conclave/repl/terminal"
+	"conclave/sql/schema"
+	"conclave/util/osfile/paths"
+	"conclave/util/text/phrase"
 )
 
 // sessionCatalog supplies Tab completion with the names that exist in a running prompt: keys,
@@ -41,7 +40,7 @@ func (c sessionCatalog) Names(class lang.Offer, prefix string) (names []string) 
 		return sess.Names()
 	case lang.OfferLesson:
 		return lesson.Names(lesson.Course(c.lessons))
-	case extension.OfferExercise:
+	case lang.OfferExercise:
 		for _, e := range exercise.List() {
 			names = append(names, e.Name)
 		}
@@ -57,7 +56,7 @@ func (c sessionCatalog) Names(class lang.Offer, prefix string) (names []string) 
 				names = append(names, v.Name)
 			}
 		}
-	case extension.OfferRange:
+	case lang.OfferRange:
 		if cluster := sess.Cluster(); cluster != nil {
 			for _, r := range cluster.RangeViews() {
 				names = append(names, r.Range)
@@ -74,4 +73,4 @@ func (c sessionCatalog) Names(class lang.Offer, prefix string) (names []string) 
 }
 
 // Tables implements catalog.
-func (c sessionCatalog) Tables() []*sql.Table { return c.sess().Tables() }
+func (c sessionCatalog) Tables() []*schema.Table { return c.sess().Tables() }

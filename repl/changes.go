@@ -4,9 +4,9 @@ import (
 	"fmt"
 
 	"conclave/engine"
-	"conclave/internal/text/phrase"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // Changes makes a run print its committed writes, as a change feed, instead of its results.

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"conclave/engine"
+	"conclave/engine/protocol"
 	"conclave/engine/view"
-	"conclave/internal/protocol"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )

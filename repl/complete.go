@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
-	"conclave/repl/sql"
 	"conclave/repl/terminal"
+	"conclave/sql/schema"
+	"conclave/util/text/phrase"
 )
 
 // maxCandidates is the most completions that Tab offers.
@@ -22,7 +22,7 @@ type catalog interface {
 	// Names lists a class of names, such as lang.OfferNode. Of keys and files, it lists only those
 	// that start with prefix. A directory ends in a slash.
 	Names(class lang.Offer, prefix string) []string
-	Tables() []*sql.Table
+	Tables() []*schema.Table
 }
 
 // newCompleter returns a Completer for statements, which takes names from cat.

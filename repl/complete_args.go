@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 )
 
@@ -25,7 +24,7 @@ func (c *completion) addArguments() {
 			prefix, _, _ := strings.Cut(unquoted(c.typed), `\`)
 			c.addQuoted(c.Names(offer, prefix)...)
 		case lang.OfferNode, lang.OfferLive, lang.OfferDead, lang.OfferTxn, lang.OfferLesson,
-			extension.OfferExercise, extension.OfferRange:
+			lang.OfferExercise, lang.OfferRange:
 			c.addNames(c.Names(offer, "")...)
 		case lang.OfferPoint:
 			c.addNames(lang.Points()...)

@@ -5,7 +5,7 @@ import (
 	"unicode"
 
 	"conclave/repl/lang"
-	"conclave/repl/sql"
+	"conclave/sql/schema"
 )
 
 // collectSQL gathers candidates if the cursor is past the first word of an SQL statement, and
@@ -23,7 +23,7 @@ func (c *completion) collectSQL(before string) bool {
 	}
 	// addKeywords needs only the first letter, to match the case in which the user types.
 	c.words, c.typed = []string{statement[:1]}, typed
-	keywords, names := sql.Complete(statement, c.Tables())
+	keywords, names := schema.Complete(statement, c.Tables())
 	c.addNames(names...)
 	c.addKeywords(keywords...)
 	return true

@@ -6,9 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/repl/sql"
-
 	"conclave/repl/lang"
+	"conclave/sql/schema"
 )
 
 // fakeCatalog is a catalog with a few fixed names.
@@ -32,7 +31,7 @@ func (s fakeCatalog) Names(class lang.Offer, prefix string) (found []string) {
 	return found
 }
 
-func (fakeCatalog) Tables() []*sql.Table { return nil }
+func (fakeCatalog) Tables() []*schema.Table { return nil }
 
 func candidatesFor(cat catalog, before string) []string {
 	_, words, _ := newCompleter(cat)(before, 78)

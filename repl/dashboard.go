@@ -5,12 +5,12 @@ import (
 	"io/fs"
 	"os"
 
-	"conclave/internal/course/syllabus"
-	"conclave/internal/sessionapi/crashreport"
-	"conclave/internal/sessionapi/live"
-	"conclave/repl/internal/trait"
+	"conclave/repl/course/syllabus"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/repl/session"
+	"conclave/repl/session/crashreport"
+	"conclave/repl/session/live"
 	"conclave/repl/terminal"
 )
 

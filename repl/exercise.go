@@ -3,7 +3,7 @@ package repl
 import (
 	"strings"
 
-	"conclave/repl/internal/grade"
+	"conclave/repl/grade"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )

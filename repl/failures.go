@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/repl/internal/lessoncmd"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -74,7 +73,7 @@ func (r *runner) reportStop(isPartial bool) {
 
 // reportPlacement tells the user of `conclave lesson` how the script can commit on several nodes, if it never does.
 func (r *runner) reportPlacement() {
-	if !lessoncmd.IsSet(r.opts) || r.out.failed() || r.interrupted.Load() {
+	if !r.opts.IsLesson || r.out.failed() || r.interrupted.Load() {
 		return
 	}
 	if hint := r.sess.Load().Tooling().PlacementHint(); hint != "" {

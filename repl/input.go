@@ -5,11 +5,11 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"conclave/internal/sessionapi/input"
-	"conclave/internal/sessionapi/prompt"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/repl/lang/input"
+	"conclave/repl/session/prompt"
 	"conclave/repl/terminal"
+	"conclave/util/text/phrase"
 )
 
 // activePaste is the bracketed paste to which the latest line of the terminal belongs.

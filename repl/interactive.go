@@ -6,15 +6,15 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"conclave/internal/course/webpage"
-	"conclave/internal/osfile/paths"
-	"conclave/internal/sessionapi/input"
-	"conclave/internal/sessionapi/prompt"
-	"conclave/internal/text/phrase"
-	"conclave/internal/text/version"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
+	"conclave/repl/lang/input"
 	"conclave/repl/session"
+	"conclave/repl/session/prompt"
 	"conclave/repl/terminal"
+	"conclave/util/osfile/paths"
+	"conclave/util/text/phrase"
+	"conclave/util/text/version"
 )
 
 // runPrompt runs the interactive read-eval-print loop and returns the exit code.

@@ -3,15 +3,14 @@ package repl
 import (
 	"strconv"
 
-	"conclave/internal/sessionapi/celltext"
-	"conclave/internal/sessionapi/play"
-	"conclave/internal/sessionapi/walrows"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 	"conclave/repl/result"
+	"conclave/repl/result/walrows"
 	"conclave/repl/schedule"
 	"conclave/repl/session"
 	"conclave/repl/sheet"
+	"conclave/util/text/phrase"
 )
 
 // JSON prints each result as one line holding a JSON object. It does not use encoding/json: key
@@ -208,7 +207,7 @@ func (o *jsonWriter) row(t *result.Table, row []result.Cell) {
 			o.cell(t.Columns[c], cell)
 		}
 	}
-	if r := celltext.RecordOf(t, row); r != nil && r.Payload.NumWrites > 0 {
+	if r := result.RecordOf(t, row); r != nil && r.Payload.NumWrites > 0 {
 		o.key("writes").raw(string(walrows.AppendWrites(nil, &r.Payload)))
 		if n := walrows.NumOmitted(&r.Payload); n > 0 {
 			o.key("more_writes").int(int64(n))

@@ -3,8 +3,8 @@ package repl
 import (
 	"path/filepath"
 
-	"conclave/internal/text/junit"
 	"conclave/repl/lang"
+	"conclave/util/text/junit"
 )
 
 // junitXML returns a report with one test case for each script.

@@ -6,8 +6,8 @@ import (
 	"io"
 	"slices"
 
-	"conclave/internal/text/textfile"
 	"conclave/repl/lang"
+	"conclave/util/text/textfile"
 )
 
 // lineReader splits standard input into lines as it arrives. Of a line longer than lang.MaxLine it

@@ -5,7 +5,7 @@ import (
 	"io"
 	"time"
 
-	"conclave/internal/text/lazy"
+	"conclave/util/text/lazy"
 )
 
 // A ROLLBACK at the end of a line is a whole statement, unless the next line continues it with TO.

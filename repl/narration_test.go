@@ -3,9 +3,9 @@ package repl
 import (
 	"testing"
 
-	"conclave/internal/draw/palette"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/draw/palette"
 )
 
 // No colour has enough contrast on both white and black for a text of many lines.

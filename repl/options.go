@@ -5,15 +5,14 @@ import (
 	"os"
 	"time"
 
-	"conclave/internal/osfile/signals"
-	"conclave/internal/osfile/tty"
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/text/version"
 	"conclave/repl/compare"
-	"conclave/repl/internal/grade"
-	"conclave/repl/internal/lessoncmd"
+	"conclave/repl/grade"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/repl/session/remote"
+	"conclave/util/osfile/signals"
+	"conclave/util/osfile/tty"
+	"conclave/util/text/version"
 )
 
 // Version is the version shown by --version and the welcome banner. A release shows its tag instead.
@@ -79,13 +78,11 @@ type Options struct {
 	Stdin, Stdout, Stderr *os.File
 	LookupEnv             func(string) (string, bool)
 
-	//lint:ignore U1000 Package lessoncmd reaches it through its interface Options.
-	lessonMark
+	// IsLesson is set for `conclave lesson`, whose script goes on after an error such as CONFLICT.
+	IsLesson bool
+
 	remoteConn
 }
-
-// lessonMark is set for `conclave lesson`.
-type lessonMark = lessoncmd.Mark
 
 // remoteConn holds the connection of `conclave connect`, if there is one.
 type remoteConn = remote.Attachment

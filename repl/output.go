@@ -8,8 +8,8 @@ import (
 
 	"github.com/charmbracelet/x/term"
 
-	"conclave/internal/osfile/paths"
-	"conclave/internal/osfile/tty"
+	"conclave/util/osfile/paths"
+	"conclave/util/osfile/tty"
 )
 
 // output buffers standard output. Callers flush it before they block. It keeps the first write

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"errors"
 
-	"conclave/internal/sessionapi/input"
 	"conclave/repl/lang"
+	"conclave/repl/lang/input"
 	"conclave/repl/session"
 	"conclave/repl/terminal"
 )

@@ -10,14 +10,14 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"conclave/engine"
-	"conclave/internal/draw/palette"
-	"conclave/internal/osfile/tty"
-	"conclave/internal/sessionapi/prompt"
-	"conclave/internal/testutil/fuzzseed"
-	"conclave/repl/golden"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/repl/session/prompt"
+	"conclave/util/draw/palette"
+	"conclave/util/osfile/tty"
+	"conclave/util/testutil/fuzzseed"
+	"conclave/util/testutil/golden"
 )
 
 var sixteenColours = func() (style Style) {

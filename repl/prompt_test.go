@@ -17,10 +17,10 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/repltest"
 	"conclave/repl/session"
+	"conclave/util/testutil/testsize"
 )
 
 // TestMain runs the test binary as the program when a test starts it on a terminal.

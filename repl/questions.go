@@ -4,17 +4,17 @@ import (
 	"errors"
 	"path/filepath"
 
-	"conclave/internal/course/quiz"
-	"conclave/internal/course/syllabus"
-	"conclave/internal/course/webpage"
-	"conclave/internal/sessionapi/input"
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/linear"
-	"conclave/internal/text/phrase"
+	"conclave/repl/course/lesson"
+	"conclave/repl/course/quiz"
+	"conclave/repl/course/syllabus"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
+	"conclave/repl/lang/input"
 	"conclave/repl/session"
 	"conclave/repl/terminal"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/linear"
+	"conclave/util/text/phrase"
 )
 
 // answerSheet holds the questions that a script has asked, by line. Running the script again

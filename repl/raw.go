@@ -3,7 +3,6 @@ package repl
 import (
 	"strings"
 
-	"conclave/internal/sessionapi/celltext"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
@@ -82,7 +81,7 @@ func rawFields(columns []result.Column, row []result.Cell) []string {
 		switch {
 		case cell.State == result.Null:
 		case columns[i].Kind == result.Number, columns[i].Kind == result.Bool:
-			fields[i] = celltext.Format(columns[i], cell)
+			fields[i] = result.FormatCell(columns[i], cell)
 		default:
 			fields[i] = cell.S
 		}

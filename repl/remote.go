@@ -9,18 +9,18 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/osfile/paths"
-	"conclave/internal/sessionapi/input"
-	"conclave/internal/sessionapi/prompt"
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/text/linear"
-	"conclave/internal/text/phrase"
-	"conclave/internal/text/version"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/lang/input"
 	"conclave/repl/result"
 	"conclave/repl/session"
-	"conclave/repl/sql"
+	"conclave/repl/session/prompt"
+	"conclave/repl/session/remote"
+	"conclave/sql/schema"
+	"conclave/util/osfile/paths"
+	"conclave/util/text/linear"
+	"conclave/util/text/phrase"
+	"conclave/util/text/version"
 )
 
 // This file is the prompt of `conclave connect`. It reads lines as the local prompt does, but a server runs
@@ -371,4 +371,4 @@ func (r *remoteRunner) Names(class lang.Offer, _ string) []string {
 }
 
 // Tables implements catalog.
-func (r *remoteRunner) Tables() []*sql.Table { return nil }
+func (r *remoteRunner) Tables() []*schema.Table { return nil }

@@ -9,18 +9,17 @@ import (
 
 	"github.com/charmbracelet/x/term"
 
-	"conclave/internal/course/webpage"
-	"conclave/internal/draw/palette"
-	"conclave/internal/osfile/tty"
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/sessionapi/prompt"
-	"conclave/internal/text/ascii"
-	"conclave/internal/text/linear"
-	"conclave/internal/text/progress"
-	"conclave/repl/internal/lessoncmd"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/repl/session/prompt"
 	"conclave/repl/terminal"
+	"conclave/util/draw/palette"
+	"conclave/util/osfile/tty"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/ascii"
+	"conclave/util/text/linear"
+	"conclave/util/text/progress"
 )
 
 // runner runs statements and prints their results, for both scripts and the prompt.
@@ -114,7 +113,7 @@ func (r *runner) startCluster(config session.Config) error {
 			}
 		}
 	}
-	if lessoncmd.IsSet(r.opts) {
+	if r.opts.IsLesson {
 		config = config.WithPassedErrors()
 	}
 	if r.text != nil {

@@ -11,17 +11,17 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/osfile/paths"
-	"conclave/internal/osfile/signals"
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/text/synonym"
-	"conclave/internal/text/textfile"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/warning"
+	"conclave/engine/tooling"
+	"conclave/repl/course/lesson"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
+	"conclave/repl/lang/trait"
+	"conclave/repl/lang/warning"
 	"conclave/repl/session"
+	"conclave/repl/session/remote"
+	"conclave/util/osfile/paths"
+	"conclave/util/osfile/signals"
+	"conclave/util/text/synonym"
+	"conclave/util/text/textfile"
 )
 
 // script is a parsed file, lesson or -e argument.
@@ -246,7 +246,7 @@ func (r *runner) runOnCluster(scripts []script) {
 		more = r.runAll(s.stmts, session.Place{File: s.name})
 		if more {
 			r.endScript(s.name, s.source)
-			sess.Tooling().EndScript(hooktype.ScriptFollows)
+			sess.Tooling().EndScript(tooling.ScriptFollows)
 			more = !sess.Halted()
 		}
 	}
@@ -266,7 +266,7 @@ func (r *runner) stay() int {
 		return r.readStdin()
 	}
 	sess := r.sess.Load()
-	sess.Tooling().EndScript(hooktype.UserFollows)
+	sess.Tooling().EndScript(tooling.UserFollows)
 	r.reportLastFailures()
 	r.reportStop(false)
 	sess.Tooling().ForgetScript()

@@ -6,8 +6,8 @@ import (
 	"syscall"
 	"time"
 
-	"conclave/internal/osfile/signals"
-	"conclave/internal/osfile/tty"
+	"conclave/util/osfile/signals"
+	"conclave/util/osfile/tty"
 )
 
 // Exit ends the process. After Ctrl-C it dies from SIGINT instead of exiting, because only then

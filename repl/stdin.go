@@ -9,10 +9,9 @@ import (
 
 	"github.com/charmbracelet/x/term"
 
-	"conclave/internal/osfile/paths"
-	"conclave/internal/sessionapi/input"
-	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
+	"conclave/repl/lang/input"
+	"conclave/util/osfile/paths"
 )
 
 // runStdin runs standard input line by line as it arrives.
@@ -118,7 +117,7 @@ func (in *statementReader) next() ([]lang.Statement, bool) {
 
 // lacksFinalResult reports whether a later line of a saved run may say that st was refused.
 func lacksFinalResult(st lang.Statement) bool {
-	return st.IsSaved && extension.RefusalOf(st).IsPending()
+	return st.IsSaved && lang.RefusalOf(st).IsPending()
 }
 
 // readLine reads a line, and returns the units that it completes.

@@ -9,13 +9,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/osfile/paths"
-	"conclave/internal/osfile/signals"
-	"conclave/internal/osfile/userfile"
-	"conclave/repl/internal/scriptinput"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/scriptrun"
 	"conclave/repl/session"
+	"conclave/util/osfile/paths"
+	"conclave/util/osfile/signals"
+	"conclave/util/osfile/userfile"
 )
 
 // testOutcome is the outcome of one script.
@@ -95,7 +95,7 @@ func checkJUnitFile(report string, names []string) error {
 		files, _ := findScripts(name) // the run reports the error
 		scripts = append(scripts, files...)
 	}
-	return userfile.CheckReport("--junit", report, scriptinput.Files(scripts...)...)
+	return userfile.CheckReport("--junit", report, scriptrun.InputFiles(scripts...)...)
 }
 
 // findScripts returns name if it is a file, or else the .kv files under it in lexical order. It

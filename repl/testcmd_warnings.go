@@ -3,12 +3,12 @@ package repl
 import (
 	"slices"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/verdict"
-	"conclave/repl/internal/scriptlimit"
-	"conclave/repl/internal/warning"
+	"conclave/engine/errcode"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
+	"conclave/repl/lang/warning"
 	"conclave/repl/result"
+	"conclave/repl/scriptrun"
 	"conclave/repl/session"
 )
 
@@ -18,7 +18,7 @@ type testWarnings struct {
 	list []placedWarning
 	// isReported keeps a service from adding a warning with each of its reactions.
 	isReported   map[violationSource]bool
-	scriptLimits scriptlimit.Tracker
+	scriptLimits scriptrun.LimitTracker
 }
 
 // violationSource is an AFTER or a WHEN, with the code of its error.

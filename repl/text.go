@@ -3,15 +3,15 @@ package repl
 import (
 	"strings"
 
+	"conclave/engine/protocol/repair"
+	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
-	"conclave/internal/protocol/repair"
-	"conclave/internal/protocol/timestamp"
-	"conclave/internal/text/lazy"
-	"conclave/internal/text/phrase"
-	"conclave/repl/explain"
+	"conclave/repl/diagnosis"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/util/text/lazy"
+	"conclave/util/text/phrase"
 )
 
 // Printer formats results. Text is for people and JSON for programs.
@@ -85,7 +85,7 @@ func (t *Text) appendResult(dst []byte, r *session.Result) []byte {
 	case session.Failed:
 		return t.appendError(dst, r)
 	case session.Waiting:
-		text := explain.Wait(*r.WaitsFor)
+		text := diagnosis.Wait(*r.WaitsFor)
 		if (r.WaitsFor.Reason == view.WaitLock || r.WaitsFor.Reason == view.WaitRetry) && len(r.Told) > 0 {
 			text = r.Told[0] // it names every blocker, or the repair
 		}

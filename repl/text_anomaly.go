@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/engineapi/anomalyname"
-	"conclave/internal/protocol/anomaly"
-	"conclave/internal/text/phrase"
+	"conclave/engine/protocol/anomaly"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // anomalyLines formats an anomaly in lines of at most w cells: its name and summary, then each edge
@@ -47,7 +47,7 @@ func anomalyLines(a *result.Anomaly, summary string, w int) []string {
 }
 
 func textbookName(a *result.Anomaly) string {
-	return cmp.Or(a.CommonName, a.TextbookName, anomalyname.OfCycle(a.Name, nil))
+	return cmp.Or(a.CommonName, a.TextbookName, verdict.CycleName(a.Name, nil))
 }
 
 // AnomalyText formats an anomaly for `conclave check`. summary explains the anomaly's name.

@@ -3,10 +3,10 @@ package repl
 import (
 	"strings"
 
-	"conclave/internal/text/ascii"
-	"conclave/internal/text/linear"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/text/ascii"
+	"conclave/util/text/linear"
 )
 
 // symbolMode says whether pictures are printed with ASCII characters.

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/phrase"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // appendComparison appends the table and summary of COMPARE.

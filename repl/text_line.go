@@ -3,8 +3,8 @@ package repl
 import (
 	"strings"
 
-	"conclave/internal/text/phrase"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // appendLine appends a label, the wrapped sentence after it, and the notes.

@@ -3,12 +3,11 @@ package repl
 import (
 	"strings"
 
-	"conclave/internal/sessionapi/celltext"
-	"conclave/internal/text/lazy"
-	"conclave/internal/text/linear"
-	"conclave/internal/text/phrase"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/util/text/lazy"
+	"conclave/util/text/linear"
+	"conclave/util/text/phrase"
 )
 
 // This file has the forms that Text uses in linear mode, which is for screen readers.
@@ -34,7 +33,7 @@ func appendRowsAsSentences(dst []byte, tab *result.Table) []byte {
 	for _, row := range tab.Rows {
 		var parts []string
 		for c := range row {
-			text, column := celltext.Of(tab, row, c), tab.Columns[c]
+			text, column := result.CellText(tab, row, c), tab.Columns[c]
 			// A screen reader may skip a dash, and the next cell would then seem to be this column's.
 			isPlaceholder := text == "-" && !column.Data && !column.SQL
 			if text != "" && !isPlaceholder {

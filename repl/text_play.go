@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"slices"
 
-	"conclave/internal/sessionapi/play"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // The results of PLAY have a column for the step, and end with the order in which the steps ran:

@@ -1,6 +1,6 @@
 package repl
 
-import "conclave/internal/draw/palette"
+import "conclave/util/draw/palette"
 
 // Style decides whether text is styled. The zero Style prints plain text, so no meaning may depend
 // on colour alone.

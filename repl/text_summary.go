@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
-	"conclave/internal/protocol/timestamp"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // commitSummary describes a commit: `committed @7 in two phases: n1 yes, n3 yes`.

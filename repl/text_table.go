@@ -3,10 +3,9 @@ package repl
 import (
 	"slices"
 
-	"conclave/internal/sessionapi/celltext"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/result"
+	"conclave/util/text/phrase"
 )
 
 // maxColumnWidth limits how much one long cell widens its column, unless the screen has room for
@@ -29,7 +28,7 @@ func (t *Text) appendTable(dst []byte, tab *result.Table) []byte {
 	}
 	for _, row := range tab.Rows {
 		for c := range row {
-			text := celltext.Of(tab, row, c)
+			text := result.CellText(tab, row, c)
 			texts, widths[c] = append(texts, text), max(widths[c], min(phrase.Width(text), maxColumnWidth))
 		}
 	}
@@ -55,7 +54,7 @@ func (t *Text) widenColumns(widths []int, tab *result.Table) {
 	}
 	for _, row := range tab.Rows {
 		for c, cell := range row {
-			more := phrase.Width(celltext.Format(tab.Columns[c], cell)) - widths[c]
+			more := phrase.Width(result.FormatCell(tab.Columns[c], cell)) - widths[c]
 			if more > 0 && more <= free {
 				widths[c] += more
 				free -= more

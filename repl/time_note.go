@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/text/phrase"
+	"conclave/engine/tooling"
+	"conclave/util/text/phrase"
 )
 
 // noteTime names ADVANCE when the cluster begins to need only time, which does not pass at the prompt.
@@ -45,11 +45,11 @@ func effectOfTime(c *engine.Cluster) (effect string, after time.Duration) {
 }
 
 // effectOfTimer says what a timer leads to. It returns "" for a retry that cannot succeed.
-func effectOfTimer(c *engine.Cluster, t hooktype.Timer, doubts []engine.InDoubtView) string {
+func effectOfTimer(c *engine.Cluster, t tooling.Timer, doubts []engine.InDoubtView) string {
 	switch t.Purpose {
-	case hooktype.LockLease, hooktype.LockTimeout, hooktype.LockTTL:
+	case tooling.LockLease, tooling.LockTimeout, tooling.LockTTL:
 		return fmt.Sprintf("the %s of %s expire", t.Purpose, phrase.Txn(t.Txn))
-	case hooktype.Election:
+	case tooling.Election:
 		g := groupOf(c, t.Range)
 		if slices.Contains(g.Majority, t.Node) && !(g.Serves && slices.Contains(g.Majority, g.Leader)) {
 			return t.Range + " elect a leader"

@@ -7,9 +7,9 @@ import (
 
 	"github.com/charmbracelet/x/term"
 
-	"conclave/internal/osfile/tty"
-	"conclave/internal/sessionapi/crashreport"
+	"conclave/repl/session/crashreport"
 	"conclave/repl/terminal"
+	"conclave/util/osfile/tty"
 )
 
 // hasKeyboard reports whether a user types the statements on standard input.

@@ -3,11 +3,11 @@ package repl
 import (
 	"strings"
 
-	"conclave/internal/sessionapi/prompt"
-	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
+	"conclave/repl/lang/warning"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/repl/session/prompt"
 	"conclave/repl/terminal"
 )
 

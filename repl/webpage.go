@@ -5,13 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/course/quiz"
-	"conclave/internal/course/webpage"
-	"conclave/internal/explain/why"
-	"conclave/internal/text/linear"
+	"conclave/explain/why"
+	"conclave/repl/course/lesson"
+	"conclave/repl/course/quiz"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
 	"conclave/repl/session"
+	"conclave/util/text/linear"
 )
 
 // pageLesson is a lesson that runs at the prompt in a browser. The terminal has its statements and

@@ -1,10 +1,10 @@
 package repl
 
 import (
-	"conclave/internal/explain/why"
-	"conclave/internal/text/phrase"
+	"conclave/explain/why"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // maxCommitsChecked is the number of COMMITs after a fault whose account is computed. It keeps a long

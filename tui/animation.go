@@ -7,9 +7,9 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"conclave/engine/view"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
 )
 
 // After a job, the messages on the screen first move to their new positions, and only then is the

@@ -7,9 +7,9 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/tui/drive"
+	"conclave/tui/internal/drive"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
 )
 
 // Automatic playback runs a script on a timer. How long a scene stays on the screen depends on its

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
-	"conclave/repl/lesson"
+	"conclave/repl/course/lesson"
 	"conclave/scripts"
+	"conclave/util/testutil/testsize"
 )
 
 // markedFacts returns the facts of the scene that have marks of changes.

@@ -16,7 +16,7 @@ import (
 
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
 )
 
 // largeCluster returns a 200x60 dashboard of nine nodes with 10,000 keys and 100,000 log records.

@@ -9,10 +9,10 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/testutil/testsize"
+	"conclave/explain/txntrace"
 	"conclave/tui/internal/detail"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/testutil/testsize"
 )
 
 // decidingRow matches a row of a card that has the mark. Its groups are the LSN, if shown, and the type.

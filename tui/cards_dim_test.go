@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
 )
 
 // inksOf returns the escape sequence that is in effect at each match of a pattern on the screen.

@@ -11,8 +11,8 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/text/phrase"
+	"conclave/util/testutil/testsize"
+	"conclave/util/text/phrase"
 )
 
 // This file generates keys of the kinds that users bring, and reads them back from the characters of

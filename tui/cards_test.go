@@ -11,12 +11,12 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"conclave/engine"
+	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
-	"conclave/internal/protocol/timestamp"
-	"conclave/internal/testutil/testsize"
-	"conclave/repl/lesson"
+	"conclave/repl/course/lesson"
 	"conclave/repl/session"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/testutil/testsize"
 )
 
 // withNodes replaces the harness's cluster by one of n nodes, as --nodes does.

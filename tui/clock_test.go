@@ -12,10 +12,10 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/screen"
+	"conclave/util/testutil/testsize"
 )
 
 // transfer is a commit on three nodes that does not pause by itself.

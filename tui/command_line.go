@@ -7,8 +7,8 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/sessionapi/input"
 	"conclave/repl/lang"
+	"conclave/repl/lang/input"
 	"conclave/tui/internal/screen"
 )
 

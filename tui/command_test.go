@@ -8,7 +8,7 @@ import (
 
 	"conclave/repl"
 	"conclave/repl/command"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
 )
 
 func TestSpeedOutOfRangeIsRejected(t *testing.T) {

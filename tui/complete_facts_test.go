@@ -8,13 +8,12 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/protocol"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/keyrange"
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/protocol"
-	"conclave/internal/text/phrase"
+	"conclave/explain/txntrace"
 	"conclave/repl/saga"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // This file lists the facts of the node table and of the text. They come from the engine and the
@@ -142,7 +141,7 @@ func (s *harness) expectFacts(before lectureMark, p *page) *expectation {
 		log, _ := e.c.Records(node, 0)
 		e.expectPhases(&summary, log)
 		// While a range has no leader, the summary of one follower stands in for it.
-		leads := func(key string) bool { return keyrange.Of(e.ranges, key).Node == node }
+		leads := func(key string) bool { return view.RangeOf(e.ranges, key).Node == node }
 		for _, key := range summary.Keys {
 			switch {
 			case !leads(key.Key):
@@ -217,7 +216,7 @@ func (e *expectation) isSmallTxn(height int) bool {
 	hasShortKey := map[string]bool{}
 	for _, key := range e.keys {
 		if len(key) <= maxShortKey {
-			hasShortKey[keyrange.Of(e.ranges, key).Node] = true
+			hasShortKey[view.RangeOf(e.ranges, key).Node] = true
 		}
 	}
 	numCrashes := 0

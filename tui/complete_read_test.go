@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // This file finds facts in the text of a screen, and measures the room that is left for the others.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // The tests of truth check that what a screen shows has happened. This test checks the converse. It

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/explain/why"
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/text/phrase"
+	"conclave/explain/why"
 	"conclave/repl/diagram"
+	"conclave/util/testutil/testsize"
+	"conclave/util/text/phrase"
 )
 
 // stepFacts returns the messages, crashes and recoveries of a step, split by whether the last

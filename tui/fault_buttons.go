@@ -11,8 +11,8 @@ import (
 	"conclave/repl/lang"
 	"conclave/tui/internal/detail"
 	"conclave/tui/internal/player"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
 )
 
 // A pause shows buttons for the faults of one node and of one message, such as [KILL n1]. Each

@@ -7,8 +7,8 @@ import (
 
 	"conclave/tui/internal/detail"
 	"conclave/tui/internal/player"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
 )
 
 func describeButtons(g screen.ButtonGroup) string {

@@ -9,8 +9,8 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
 )
 
 // withWork returns a dashboard with more results, records, keys and events than its screen can show.

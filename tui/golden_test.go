@@ -11,9 +11,9 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 	"github.com/rogpeppe/go-internal/diff"
 
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/text/phrase"
 	"conclave/tui/internal/screen"
+	"conclave/util/testutil/testsize"
+	"conclave/util/text/phrase"
 )
 
 // update reports whether -update, which teatest defines, was given.

@@ -19,10 +19,10 @@ import (
 	"conclave/repl/session"
 	"conclave/repl/terminal"
 	"conclave/scripts"
-	"conclave/tui/drive"
+	"conclave/tui/internal/drive"
+	"conclave/tui/internal/picture"
 	"conclave/tui/internal/screen"
-	"conclave/tui/picture"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
 )
 
 // harness drives a model without a terminal. It runs commands synchronously and fakes timers.

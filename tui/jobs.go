@@ -8,10 +8,10 @@ import (
 
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/drive"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/player"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
 )
 
 // job is an operation on the driver. Jobs run one at a time, outside Update. Its error becomes the

@@ -9,14 +9,14 @@ import (
 	"strconv"
 	"strings"
 
-	"conclave/internal/course/webpage"
-	"conclave/internal/text/shellword"
 	"conclave/repl"
+	"conclave/repl/course/lesson"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
 	"conclave/repl/session"
-	"conclave/tui/drive"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/watch"
+	"conclave/util/text/shellword"
 )
 
 // launch is how `conclave dash` was started. It tells what a restart would show, and which command

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
+	"conclave/util/testutil/testsize"
 )
 
 const scriptWithError = "PUT alice 1\nKILL n1\nGET alice\nRECOVER n1\nGET alice\n"

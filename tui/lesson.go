@@ -6,14 +6,14 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/course/syllabus"
-	"conclave/internal/course/webpage"
-	"conclave/internal/text/phrase"
+	"conclave/repl/course/lesson"
+	"conclave/repl/course/syllabus"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
 	"conclave/repl/session"
-	"conclave/tui/drive"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/screen"
+	"conclave/util/text/phrase"
 )
 
 // titlePage returns the title page of a lesson in which nothing has happened yet, and otherwise

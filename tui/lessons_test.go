@@ -9,18 +9,18 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/course/quiz"
-	"conclave/internal/course/syllabus"
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/text/phrase"
+	"conclave/repl/course/lesson"
+	"conclave/repl/course/quiz"
+	"conclave/repl/course/syllabus"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
 	"conclave/repl/session"
 	"conclave/scripts"
-	"conclave/tui/drive"
+	"conclave/tui/internal/drive"
+	"conclave/tui/internal/picture"
 	"conclave/tui/internal/screen"
-	"conclave/tui/picture"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/testutil/testsize"
+	"conclave/util/text/phrase"
 )
 
 var lectureSizes = [][2]int{{80, 24}, {120, 40}}
@@ -216,7 +216,7 @@ func TestCardsExplainSagaRecords(t *testing.T) {
 func TestEachLessonHasSummary(t *testing.T) {
 	for _, l := range lesson.Course(scripts.Lessons) {
 		if syllabus.Summary(l.Name) == "" {
-			t.Errorf("say what %s shows in internal/course/syllabus/summaries.txt", l.Name)
+			t.Errorf("say what %s shows in repl/course/syllabus/summaries.txt", l.Name)
 		}
 	}
 }

@@ -5,10 +5,10 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/text/phrase"
 	"conclave/repl/terminal"
 	"conclave/tui/internal/screen"
 	"conclave/tui/internal/widget"
+	"conclave/util/text/phrase"
 )
 
 // maxLineLen limits the text of a field, in bytes.

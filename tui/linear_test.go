@@ -6,8 +6,8 @@ import (
 	"bytes"
 	"testing"
 
-	"conclave/internal/text/linear"
 	"conclave/repl/repltest"
+	"conclave/util/text/linear"
 )
 
 // TestPromptForAScreenReader checks that the prompt sends no control sequence, and that the dashboard still gets

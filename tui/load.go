@@ -7,15 +7,15 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/course/webpage"
-	"conclave/internal/sessionapi/crashreport"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/load"
 	"conclave/repl/session"
-	"conclave/tui/drive"
+	"conclave/repl/session/crashreport"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/player"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
 )
 
 // A LOAD is one long job, which the user watches and can inject faults into. The job therefore runs

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 func (s *harness) loadFrames(n int) *harness {

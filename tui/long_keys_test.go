@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"conclave/engine/view"
-	"conclave/internal/testutil/testsize"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
+	"conclave/util/testutil/testsize"
 )
 
 // The keys of these tests differ in one Greek letter. Their common parts consist of letters that

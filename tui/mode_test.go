@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/course/syllabus"
-	"conclave/internal/testutil/testsize"
+	"conclave/repl/course/lesson"
+	"conclave/repl/course/syllabus"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
 	"conclave/scripts"
 	"conclave/tui/internal/screen"
+	"conclave/util/testutil/testsize"
 )
 
 // harnessesInEveryMode returns a dashboard for each name of a mode that it has turned on.

@@ -6,14 +6,14 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/sessionapi/input"
+	"conclave/repl/lang/input"
 	"conclave/repl/terminal"
-	"conclave/tui/drive"
+	"conclave/tui/internal/drive"
+	"conclave/tui/internal/layout"
 	"conclave/tui/internal/player"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/layout"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
 )
 
 // model is the dashboard's tea.Model. On a server and in a browser, another model wraps it.

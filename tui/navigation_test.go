@@ -11,9 +11,9 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/util/testutil/testsize"
+	"conclave/util/text/phrase"
 )
 
 // position describes what must be the same whenever the user returns to a place in the run.

@@ -5,9 +5,9 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"conclave/internal/sessionapi/substitution"
+	"conclave/repl/result"
 	"conclave/repl/session"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
 )
 
 // Under --no-pause, a script plays without any key, for a recording. Where automatic playback would
@@ -29,7 +29,7 @@ func (m *model) pauseDelay() time.Duration {
 	if m.questions.current != nil {
 		text = append(text, m.questions.captionLines(m.w)...)
 	}
-	if m.scene.Notice == substitution.Note && !m.driver.UnderWay() {
+	if m.scene.Notice == result.SubstitutionNote && !m.driver.UnderWay() {
 		text = append(text, m.scene.Notice)
 	}
 	if m.scene.Waits {

@@ -5,7 +5,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/sessionapi/crashreport"
+	"conclave/repl/session/crashreport"
 )
 
 // recoveringModel quits the program at the first panic in a model or in its commands, and keeps the

@@ -5,15 +5,15 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/schedule/pasted"
-	"conclave/internal/sessionapi/input"
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
-	"conclave/tui/drive"
+	"conclave/repl/lang/input"
+	"conclave/repl/schedule/pasted"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/player"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/phrase"
 )
 
 // pasteNotice says how a pasted schedule was read, or why it could not be. The next key removes a

@@ -12,12 +12,12 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/tui/drive"
 	"conclave/tui/internal/detail"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/player"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
 )
 
 // animatedDashboard returns a dashboard with colour in which the next step delivers a PREPARE. The

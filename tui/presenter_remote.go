@@ -3,8 +3,8 @@ package tui
 import (
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/tui/drive"
 	"conclave/tui/internal/detail"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/screen"
 )
 

@@ -5,15 +5,15 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/sessionapi/input"
-	"conclave/internal/sessionapi/prompt"
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/repl/lang/input"
 	"conclave/repl/session"
-	"conclave/tui/drive"
+	"conclave/repl/session/prompt"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/player"
 	"conclave/tui/internal/screen"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/phrase"
 )
 
 // promptLine is the prompt. Unlike the command line, it stays open after a line, and plays its

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
 )
 
 // modes returns the modes that apply while the prompt is open, from the top of the stack down.

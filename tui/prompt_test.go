@@ -13,11 +13,11 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/sessionapi/input"
-	"conclave/internal/testutil/testsize"
 	"conclave/repl"
 	"conclave/repl/lang"
+	"conclave/repl/lang/input"
 	"conclave/repl/session"
+	"conclave/util/testutil/testsize"
 )
 
 // suggested is the commit that the default cluster suggests.

@@ -4,14 +4,13 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/course/quiz"
-	"conclave/internal/text/phrase"
+	"conclave/repl/course/lesson"
+	"conclave/repl/course/quiz"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
-	"conclave/tui/drive"
-	"conclave/tui/internal/grid"
-	"conclave/tui/layout"
-	"conclave/tui/scene"
+	"conclave/tui/internal/drive"
+	"conclave/tui/internal/layout"
+	"conclave/tui/internal/scene"
+	"conclave/util/text/phrase"
 )
 
 // questionState is the state of the script's questions. Going back does not undo it, so only the
@@ -129,7 +128,7 @@ func (s *questionState) captionLines(screenWidth int) (lines []string) {
 	const indent = " "
 	// Several choices share a row only up to this width, which keeps the row as short as those of the caption.
 	const maxSharedWidth = 73
-	width := grid.CaptionWidth(max(screenWidth, layout.LeastWidth)) - len(indent)
+	width := layout.CaptionWidth(max(screenWidth, layout.LeastWidth)) - len(indent)
 	q := s.current
 	if q.Question != "" {
 		lines = append(lines, lang.Escape(q.Question))

@@ -8,7 +8,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/course/quiz"
+	"conclave/repl/course/quiz"
 )
 
 // answerInput has the modes of a script's question (ASK). The user picks a choice with the arrow

@@ -8,10 +8,10 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/scripts"
-	"conclave/tui/layout"
+	"conclave/tui/internal/layout"
+	"conclave/util/testutil/testsize"
 )
 
 // checkChoicesAreWhole checks that the screen has every word of the current question and its choices.

@@ -10,9 +10,9 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"conclave/engine/enginetest"
+	"conclave/internal/fuzz"
 	"conclave/repl"
 	"conclave/repl/diagram"
-	"conclave/repl/fuzz"
 )
 
 func TestElectionStepByStep(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/drive"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/player"
 	"conclave/tui/internal/screen"
 	"conclave/tui/internal/watch"

@@ -6,14 +6,14 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/sessionapi/live"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/drive"
+	"conclave/repl/session/live"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/player"
 	"conclave/tui/internal/resultlog"
 	"conclave/tui/internal/screen"
+	"conclave/util/text/phrase"
 )
 
 // resultList is the list of all results, which @ opens. Looking at it changes nothing, so it

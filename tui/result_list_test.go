@@ -9,10 +9,10 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/course/webpage"
-	"conclave/internal/sessionapi/live"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/repl/session/live"
 	"conclave/tui/internal/screen"
 )
 

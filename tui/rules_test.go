@@ -14,12 +14,12 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/course/webpage"
-	"conclave/internal/testutil/rulefile"
+	"conclave/repl/course/webpage"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
+	"conclave/util/testutil/rulefile"
 )
 
 // The files in testdata/rules have the dashboard's rules, in the format of package rulefile. A line

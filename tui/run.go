@@ -10,15 +10,15 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/course/quiz"
-	"conclave/internal/course/webpage"
-	"conclave/internal/sessionapi/live"
+	"conclave/repl/course/quiz"
+	"conclave/repl/course/webpage"
 	"conclave/repl/session"
+	"conclave/repl/session/live"
 	"conclave/repl/terminal"
-	"conclave/tui/drive"
 	"conclave/tui/internal/detail"
-	_ "conclave/tui/quiet" // must be initialised before Bubble Tea
-	"conclave/tui/style"
+	"conclave/tui/internal/drive"
+	_ "conclave/tui/internal/quiet" // must be initialised before Bubble Tea
+	"conclave/tui/internal/style"
 )
 
 // World configures the dashboard: what it shows, and on which terminal.

@@ -14,10 +14,10 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 	"github.com/charmbracelet/x/exp/teatest"
 
-	"conclave/internal/sessionapi/crashreport"
 	"conclave/repl"
 	"conclave/repl/session"
-	"conclave/tui/drive"
+	"conclave/repl/session/crashreport"
+	"conclave/tui/internal/drive"
 )
 
 func TestLeavingRestoresOrFinishesTheRun(t *testing.T) {

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"os"
 
-	"conclave/internal/osfile/userfile"
 	"conclave/repl/lang"
+	"conclave/tui/internal/picture"
 	"conclave/tui/internal/screen"
-	"conclave/tui/picture"
+	"conclave/util/osfile/userfile"
 )
 
 // saveScreenshot writes the screen as text and as SVG to new files in the current directory.

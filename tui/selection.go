@@ -3,9 +3,9 @@ package tui
 import (
 	"slices"
 
-	"conclave/tui/drive"
+	"conclave/tui/internal/drive"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
 )
 
 // defaultFocus is on the first card. Returning to it also closes a list, such as the events, which

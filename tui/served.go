@@ -9,14 +9,14 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/sessionapi/live"
 	"conclave/repl"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/drive"
+	"conclave/repl/session/live"
 	"conclave/tui/internal/detail"
+	"conclave/tui/internal/drive"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
 )
 
 // servedModel is the dashboard of `conclave serve --dash`. Clients change the cluster at any time,

@@ -6,9 +6,9 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/sessionapi/live"
 	"conclave/repl/lang"
-	"conclave/tui/drive"
+	"conclave/repl/session/live"
+	"conclave/tui/internal/drive"
 )
 
 // This file runs RESET and the KILL of a terminal on the dashboard of a server. The server runs them, and not the

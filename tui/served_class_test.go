@@ -8,7 +8,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/sessionapi/live"
+	"conclave/repl/session/live"
 )
 
 // newClass returns a server with a password, on a screen of 80x24.

@@ -5,8 +5,8 @@ import (
 	"math"
 	"time"
 
-	"conclave/internal/sessionapi/live"
-	"conclave/internal/text/phrase"
+	"conclave/repl/session/live"
+	"conclave/util/text/phrase"
 )
 
 // stopDelay is the time in which the user can cancel the stop of a server.

@@ -8,11 +8,11 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/sessionapi/live"
-	"conclave/internal/sessionapi/traffic"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/scene"
+	"conclave/repl/session/live"
+	"conclave/repl/session/traffic"
+	"conclave/tui/internal/scene"
 )
 
 // fakeServer is a server with the connections bob and ann, and its dashboard.

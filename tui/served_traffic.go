@@ -5,8 +5,8 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/sessionapi/traffic"
-	"conclave/internal/text/phrase"
+	"conclave/repl/session/traffic"
+	"conclave/util/text/phrase"
 )
 
 const (

@@ -3,7 +3,7 @@ package tui
 import (
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/tui/drive"
+	"conclave/tui/internal/drive"
 )
 
 // nextStepOrPause runs the script's next step. During automatic playback it pauses or resumes, and

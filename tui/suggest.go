@@ -5,14 +5,13 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/engine/protocol"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/keyrange"
-	"conclave/internal/protocol"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
 )
 
 // firstCommit is the commit that a cluster suggests while it has run no transaction.
@@ -103,7 +102,7 @@ func exampleKeys(ranges []engine.RangeView, candidates []string) (keys []string)
 	}
 	isUsed := map[string]bool{}
 	for _, key := range candidates {
-		if r := keyrange.Of(ranges, key); !isUsed[r.Node] && len(keys) < maxExampleNodes {
+		if r := view.RangeOf(ranges, key); !isUsed[r.Node] && len(keys) < maxExampleNodes {
 			keys = append(keys, key)
 			isUsed[r.Node] = true
 		}

@@ -4,8 +4,8 @@ import (
 	"runtime"
 	"strconv"
 
-	"conclave/internal/course/webpage"
-	"conclave/internal/text/ascii"
+	"conclave/repl/course/webpage"
+	"conclave/util/text/ascii"
 )
 
 // symbolChoice says how the dashboard draws its symbols.

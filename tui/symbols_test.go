@@ -7,7 +7,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 func newASCIIHarness(t *testing.T, script string, w, h int) *harness {

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/tui/internal/detail"
+	"conclave/util/testutil/testsize"
 )
 
 // tablePlace is where the table's parts and cards are.

@@ -7,9 +7,9 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 	"github.com/charmbracelet/x/ansi"
 
-	"conclave/internal/text/ascii"
-	"conclave/internal/text/phrase"
 	"conclave/tui/internal/screen"
+	"conclave/util/text/ascii"
+	"conclave/util/text/phrase"
 )
 
 // terminalModel adapts each frame of a model to the terminal. That is the last step before Bubble Tea,

@@ -10,8 +10,8 @@ import (
 	"github.com/mattn/go-runewidth"
 	"pgregory.net/rapid"
 
-	"conclave/tui/canvas"
-	"conclave/tui/style"
+	"conclave/tui/internal/canvas"
+	"conclave/tui/internal/style"
 )
 
 var controlSequence = regexp.MustCompile(`^\x1b\[([0-9;]*)([A-Za-z])`)

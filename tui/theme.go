@@ -7,9 +7,9 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/course/webpage"
 	"conclave/repl"
-	"conclave/tui/style"
+	"conclave/repl/course/webpage"
+	"conclave/tui/internal/style"
 )
 
 // defaultTheme returns the theme to use until the terminal has reported its background. Some

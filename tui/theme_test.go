@@ -13,9 +13,9 @@ import (
 	"testing"
 
 	"conclave/repl/repltest"
-	"conclave/tui/canvas"
-	"conclave/tui/picture"
-	"conclave/tui/style"
+	"conclave/tui/internal/canvas"
+	"conclave/tui/internal/picture"
+	"conclave/tui/internal/style"
 )
 
 const (

@@ -7,13 +7,13 @@ import (
 	"reflect"
 	"testing"
 
-	"conclave/internal/draw/cells"
-	"conclave/internal/draw/rafttable"
-	"conclave/internal/explain/sequence"
-	"conclave/internal/testutil/testsize"
+	"conclave/explain/rafttable"
+	"conclave/explain/sequence"
+	"conclave/repl/course/lesson"
 	"conclave/repl/diagram"
-	"conclave/repl/lesson"
 	"conclave/tui/internal/detail"
+	"conclave/util/draw/cells"
+	"conclave/util/testutil/testsize"
 )
 
 // A tone is only a colour. These tests give each tone the value of another, and expect the same

@@ -9,11 +9,11 @@ import (
 	"sync"
 
 	"conclave/engine"
+	"conclave/engine/protocol"
+	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/protocol"
-	"conclave/internal/protocol/timestamp"
-	"conclave/internal/text/phrase"
+	"conclave/explain/txntrace"
+	"conclave/util/text/phrase"
 )
 
 // This file reads the cards back from their characters, and compares them with the rows of

@@ -10,10 +10,10 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/protocol"
 	"conclave/engine/view"
-	"conclave/internal/protocol"
-	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
+	"conclave/util/text/phrase"
 )
 
 // never is a sequence number after all events.

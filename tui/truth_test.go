@@ -13,11 +13,11 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/explain/why"
-	"conclave/internal/testutil/testsize"
+	"conclave/explain/why"
+	"conclave/repl/course/lesson"
 	"conclave/repl/diagram"
-	"conclave/repl/lesson"
 	"conclave/tui/internal/detail"
+	"conclave/util/testutil/testsize"
 )
 
 // These tests read each picture back from its characters, as a person would, and compare it with

@@ -10,9 +10,9 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
+	"conclave/util/testutil/testsize"
+	"conclave/util/text/phrase"
 )
 
 // This file reads the wait-for graph and the waiting rows back from their characters, and compares

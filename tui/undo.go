@@ -3,7 +3,7 @@ package tui
 import (
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/tui/drive"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/player"
 )
 

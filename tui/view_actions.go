@@ -6,8 +6,8 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"conclave/repl/lang"
-	"conclave/tui/drive"
 	"conclave/tui/internal/detail"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/screen"
 )
 

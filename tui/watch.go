@@ -8,12 +8,12 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/text/phrase"
-	"conclave/internal/text/textfile"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/drive"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/watch"
+	"conclave/util/text/phrase"
+	"conclave/util/text/textfile"
 )
 
 // pollInterval is the time between two looks at the files.

@@ -6,9 +6,9 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/course/webpage"
+	"conclave/repl/course/webpage"
+	"conclave/tui/internal/layout"
 	"conclave/tui/internal/screen"
-	"conclave/tui/layout"
 )
 
 // pageModel is the dashboard in a browser. The HTML panel displays a webpage.View, and sends a

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/course/webpage"
-	"conclave/internal/testutil/testsize"
+	"conclave/repl/course/webpage"
 	"conclave/scripts"
+	"conclave/util/testutil/testsize"
 )
 
 // isDrawingSymbol reports whether r is an arrow, a line, a block or a geometric shape.

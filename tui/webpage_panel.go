@@ -6,19 +6,19 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/course/quiz"
-	"conclave/internal/course/syllabus"
-	"conclave/internal/course/webpage"
-	"conclave/internal/text/linear"
-	"conclave/internal/text/phrase"
+	"conclave/repl/course/lesson"
+	"conclave/repl/course/quiz"
+	"conclave/repl/course/syllabus"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
 	"conclave/repl/result"
 	"conclave/repl/session"
-	"conclave/tui/drive"
 	"conclave/tui/internal/detail"
+	"conclave/tui/internal/drive"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
+	"conclave/util/text/linear"
+	"conclave/util/text/phrase"
 )
 
 // This file builds the content of the web page's panel, the HTML beside the terminal. The panel has

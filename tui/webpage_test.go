@@ -10,12 +10,12 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/course/syllabus"
-	"conclave/internal/course/webpage"
+	"conclave/repl/course/syllabus"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
 )
 
 // pageHarness drives the dashboard as the web page does.

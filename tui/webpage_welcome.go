@@ -8,14 +8,14 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/course/webpage"
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/explain/why"
+	"conclave/explain/txntrace"
+	"conclave/explain/why"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
-	"conclave/tui/drive"
 	"conclave/tui/internal/detail"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/player"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
 )
 
 // welcome leads a visitor of the web site's first page through one transfer, which plays like a

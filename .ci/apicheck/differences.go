@@ -30,8 +30,8 @@ const zeroDoor = "conclave/engine/door."
 // hookAccessors are not followed either. A program outside the module cannot name their argument.
 var hookAccessors = []string{
 	"conclave/engine.Internal", "conclave/repl/saga.Internal", "conclave/repl/session.Internal",
-	"conclave/repl/explain.Internal", "conclave/repl/schedule.Internal", "conclave/repl/terminal.Internal",
-	"conclave/repl/lang.Internal", "conclave/tui/style.Internal",
+	"conclave/repl/diagnosis.Internal", "conclave/repl/schedule.Internal", "conclave/repl/terminal.Internal",
+	"conclave/repl/lang.Internal", "conclave/tui/internal/style.Internal",
 }
 
 // concernsHook reports whether a message of apidiff is about a method of the type that a hook accessor

@@ -27,10 +27,10 @@ var growing = []string{"engine/enginetest.Last"}
 // superseded lists the members that 7c0c2eb3 changed. To restore one would break programs written
 // against that release, so only the earlier releases are excused.
 var superseded = []string{
-	"repl/sql.Job.Env.Functions: was field map",                       // now a function
-	"repl/sql.Job.Env.IsClient: no longer method",                     // now a field
-	"tui/scene.Scene.Timeline.Page.Lines (underlying type).Style: no", // the spans are now diagram.Span
-	"tui/scene.Scene.Timeline.Page.Lines (underlying type){Style}: no",
+	"repl/sql.Job.Env.Functions: was field map",                                // now a function
+	"repl/sql.Job.Env.IsClient: no longer method",                              // now a field
+	"tui/internal/scene.Scene.Timeline.Page.Lines (underlying type).Style: no", // the spans are now diagram.Span
+	"tui/internal/scene.Scene.Timeline.Page.Lines (underlying type){Style}: no",
 }
 
 func main() {

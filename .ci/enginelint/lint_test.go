@@ -36,26 +36,26 @@ var pure = []string{
 // rule S2, so no other internal package may import them.
 var impure = []string{
 	"engine/internal/mutex", "engine/internal/datadir", "engine/internal/vfs",
-	"engine/internal/vfs/memfs", "internal/osfile/signals",
+	"engine/internal/vfs/memfs", "util/osfile/signals",
 }
 
 const (
 	// protocolPkg is linted like the engine's internal packages.
-	protocolPkg = "internal/protocol"
+	protocolPkg = "engine/protocol"
 	// benchmarkModule is a program that times the engine, and no part of it.
 	benchmarkModule = "engine/internal/peers"
 )
 
 // shared lists the packages outside engine that the engine may import.
 var shared = []string{
-	protocolPkg, "internal/engineapi/autocommit", "internal/engineapi/hooktype",
-	"internal/engineapi/crashpoint", "internal/engineapi/operation", "internal/protocol/repair",
-	"internal/protocol/timestamp", "internal/protocol/keyspan", "internal/osfile/asyncsync", "internal/osfile/signals",
-	"internal/text/excerpt",
+	protocolPkg, "internal/engineapi/autocommit", "engine/tooling",
+	"engine/crashpoint", "engine/operation", "engine/protocol/repair",
+	"engine/protocol/timestamp", "engine/protocol/keyspan", "util/osfile/asyncsync", "util/osfile/signals",
+	"util/text/excerpt",
 }
 
 // tables lists the shared packages whose code runs within the state machines.
-var tables = []string{protocolPkg, "internal/engineapi/crashpoint", "internal/engineapi/operation"}
+var tables = []string{protocolPkg, "engine/crashpoint", "engine/operation"}
 
 const (
 	maxFunction = 70  // lines
@@ -107,7 +107,7 @@ func TestLintDetectsViolations(t *testing.T) {
 		"import of tui":      {"engine/internal/node", "x.go", "import _ \"conclave/tui\"", "import of conclave/tui"},
 		"import of engine":   {pkg, "x.go", "import _ \"conclave/engine\"", "import of conclave/engine"},
 		"import of mutex":    {"engine/internal/client", "x.go", "import _ \"conclave/engine/internal/mutex\"", "import of conclave/engine/internal/mutex"},
-		"import of signals":  {pkg, "x.go", "import _ \"conclave/internal/osfile/signals\"", "import of conclave/internal/osfile/signals"},
+		"import of signals":  {pkg, "x.go", "import _ \"conclave/util/osfile/signals\"", "import of conclave/util/osfile/signals"},
 		"import by protocol": {protocolPkg, "x.go", "import _ \"conclave/engine/view\"", "import of conclave/engine/view"},
 		"clock in protocol":  {protocolPkg, "x.go", "import _ \"time\"", "import of time"},
 		"no comment":         {pkg, "x.go", "", "no package comment"},

@@ -6,7 +6,7 @@
 // "mutants" of .ci/run builds the engine with mutants and runs all such tests. To run them for one
 // package:
 //
-//	go test -tags mutants ./repl/fuzz -run Mutant -v
+//	go test -tags mutants ./internal/fuzz -run Mutant -v
 package enginetest
 
 import (

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"conclave/engine/internal/base"
-	"conclave/internal/protocol/repair"
+	"conclave/engine/protocol/repair"
 )
 
 // The values of Error.Kind. Package engine documents each, and whether to retry.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/internal/server"
 	"conclave/repl"
 	"conclave/repl/command"
 )
@@ -29,7 +30,7 @@ func serve(t *testing.T, args ...string) string {
 	defer out.Close()
 	o := repl.Process(nil)
 	o.Stdout, o.Stderr = out, out
-	code := command.New(command.Scripts(), command.Serve()).Run(o, append([]string{
+	code := command.New(command.Scripts(), server.Command()).Run(o, append([]string{
 		"serve", "--init", "schema.sql", "--fault", "unknown-committed", "--", os.Args[0],
 	}, args...))
 	text, err := os.ReadFile(out.Name())

@@ -16,10 +16,10 @@ import (
 	"testing"
 
 	"conclave/internal/race"
-	"conclave/internal/testutil/pgtest"
-	"conclave/internal/testutil/testsize"
 	"conclave/repl"
 	"conclave/repl/command"
+	"conclave/util/testutil/pgtest"
+	"conclave/util/testutil/testsize"
 )
 
 // TestMain makes the test binary stand in for the example and for curl, under their names.

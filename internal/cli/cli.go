@@ -6,18 +6,19 @@ import (
 	"os"
 	"runtime"
 
+	"conclave/internal/check"
+	"conclave/internal/fuzz"
 	"conclave/internal/lab"
-	"conclave/internal/osfile/paths"
 	"conclave/internal/race"
+	"conclave/internal/server"
 	"conclave/internal/web/link"
 	"conclave/repl"
 	"conclave/repl/bench"
-	"conclave/repl/check"
 	"conclave/repl/command"
 	"conclave/repl/explore"
-	"conclave/repl/fuzz"
 	"conclave/scripts"
 	"conclave/tui"
+	"conclave/util/osfile/paths"
 )
 
 // Main runs the command that os.Args names, and exits.
@@ -38,7 +39,7 @@ func Commands() command.Table {
 		command.Lesson(),
 		tui.Command(),
 		race.Command(),
-		command.Serve(),
+		server.Command(),
 		connectCommand(),
 		command.Inspect(),
 		command.Test(),

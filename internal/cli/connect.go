@@ -5,10 +5,10 @@ import (
 	"fmt"
 
 	"conclave/internal/server/connect"
-	"conclave/internal/sessionapi/remote"
 	"conclave/repl"
 	"conclave/repl/command"
 	"conclave/repl/lang"
+	"conclave/repl/session/remote"
 )
 
 // exitNoServer is the exit code of a terminal that cannot connect, as of a server that cannot start.

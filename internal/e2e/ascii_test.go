@@ -6,8 +6,8 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"conclave/internal/text/ascii"
 	"conclave/repl"
+	"conclave/util/text/ascii"
 )
 
 // withASCII is an environment that asks for ASCII.

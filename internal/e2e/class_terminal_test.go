@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/silentproxy"
 	"conclave/repl/repltest"
+	"conclave/util/testutil/silentproxy"
 )
 
 // TestClassRecipe plays the recipe of the guide for a class. The server listens on all interfaces, but the clients

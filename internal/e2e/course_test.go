@@ -10,10 +10,10 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"conclave/internal/course/syllabus"
 	"conclave/repl"
+	"conclave/repl/course/lesson"
+	"conclave/repl/course/syllabus"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
 	"conclave/repl/session"
 	"conclave/scripts"
 )
@@ -218,7 +218,7 @@ func TestLessonListFitsScreen(t *testing.T) {
 	all := course(t)
 	for _, c := range syllabus.Courses(all) {
 		if c.Name == syllabus.Other {
-			t.Errorf("add %s to a course in internal/course/syllabus", lesson.Names(c.Lessons))
+			t.Errorf("add %s to a course in repl/course/syllabus", lesson.Names(c.Lessons))
 		}
 	}
 	list := syllabus.List(all, "", lesson.Names(all))

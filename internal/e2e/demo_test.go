@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/repltest"
 	"conclave/repl/tape"
+	"conclave/util/testutil/testsize"
 )
 
 // TestReplayDemo types the keys of demo.tape into the real program in tmux and waits for the same

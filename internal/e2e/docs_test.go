@@ -16,7 +16,7 @@ import (
 	"unicode"
 
 	"conclave/engine/enginetest"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // These tests run the shell commands and the Go program of the README and of docs/, and check their
@@ -266,7 +266,7 @@ func TestPageReferences(t *testing.T) {
 		"repl":              "repl/README.md",
 		"engine/internal":   "engine/README.md",
 		"internal":          "internal/README.md",
-		"internal/explain":  "internal/README.md",
+		"explain":           "internal/README.md",
 		"internal/schedule": "internal/README.md",
 	} {
 		entries, _ := os.ReadDir(parent)
@@ -278,7 +278,7 @@ func TestPageReferences(t *testing.T) {
 			}
 		}
 	}
-	mutants, _ := filepath.Glob("repl/fuzz/testdata/mutations/*.kv")
+	mutants, _ := filepath.Glob("internal/fuzz/testdata/mutations/*.kv")
 	for _, name := range mutants {
 		if src, err := os.ReadFile(name); !strings.Contains(string(src), "# found by fuzz") {
 			t.Errorf("%s was not found by a simulation test: %v", name, err)

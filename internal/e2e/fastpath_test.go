@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"conclave/engine/enginetest"
-	"conclave/internal/testutil/testsize"
 	"conclave/repl"
 	"conclave/scripts"
+	"conclave/util/testutil/testsize"
 )
 
 // The engine's fast path and its general path must be indistinguishable on every .kv script of the

@@ -11,22 +11,22 @@ import (
 
 // directWriters lists the files and folders that may bypass package userfile, and what they write.
 var directWriters = map[string]string{
-	".ci":                               "the results of CI",
-	"engine/internal/vfs":               "data folders",
-	"internal/course/class":             "temporary copies of submissions",
-	"internal/course/gradebook/lock.go": "a new lock file",
-	"internal/course/quiz/progress.go":  "the list of finished lessons",
-	"internal/lab/class.go":             "temporary copies of submissions",
-	"internal/osfile":                   "the files of its callers",
-	"internal/release":                  "the downloads",
-	"internal/testutil":                 "the files of tests",
-	"internal/web/build":                "the web site",
-	"internal/web/link/link.go":         "the null device",
-	"repl/golden":                       "the files of tests",
-	"repl/stores/participant":           "its own log",
-	"repl/terminal/history.go":          "the history of the prompt",
-	"repl/tty.go":                       "the terminal",
-	"tui/command.go":                    "the terminal",
+	".ci":                          "the results of CI",
+	"engine/internal/vfs":          "data folders",
+	"repl/grade/class":             "temporary copies of submissions",
+	"repl/grade/gradebook/lock.go": "a new lock file",
+	"repl/course/quiz/progress.go": "the list of finished lessons",
+	"internal/lab/class.go":        "temporary copies of submissions",
+	"util/osfile":                  "the files of its callers",
+	"internal/release":             "the downloads",
+	"util/testutil":                "the files of tests",
+	"internal/web/build":           "the web site",
+	"internal/web/link/link.go":    "the null device",
+	"util/testutil/golden":         "the files of tests",
+	"repl/stores/participant":      "its own log",
+	"repl/terminal/history.go":     "the history of the prompt",
+	"repl/tty.go":                  "the terminal",
+	"tui/command.go":               "the terminal",
 }
 
 func TestLintFileWrites(t *testing.T) {

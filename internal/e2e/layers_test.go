@@ -3,44 +3,28 @@ package e2e
 import (
 	"io/fs"
 	"os/exec"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 )
 
-// layers lists the folders of each layer, from the lowest to the highest. A package may import
-// those of its own layer and of lower ones. docs/internals/architecture.md has the picture.
-var layers = [][]string{
-	{"internal/text", "internal/osfile", "internal/proctree", "internal/protocol",
-		"internal/testutil", "internal/verdict", "scripts"},
-	{"engine", "internal/engineapi", "internal/verdict/checklimit"},
-	{"internal/sql"},
-	{"repl", "internal/explain", "internal/schedule", "internal/draw", "internal/course",
-		"internal/sessionapi", "internal/testutil/whytest"},
-	{"internal/server"},
-	{"repl/command", "repl/bench", "repl/check", "repl/explore", "repl/fuzz", "tui", "internal/race",
-		"internal/lab"},
-	{"internal/cli", "internal/web", "internal/release", "internal/e2e", "examples"},
-}
+// layers lists the top-level folders, from the lowest to the highest. A package may import those of
+// its own folder and of lower ones. docs/internals/architecture.md has the picture.
+var layers = []string{"scripts", "util", "engine", "explain", "sql", "repl", "tui", "internal", "examples"}
 
-// layerOf returns the index in layers of a package of this module, or -1 if it has none. The
-// innermost listed folder decides.
+// layerOf returns the index in layers of a package of this module, or -1 if it has none. The program
+// itself is above all layers.
 func layerOf(pkg string) int {
 	if pkg == "conclave" {
-		return len(layers) - 1
+		return len(layers)
 	}
-	if !strings.HasPrefix(pkg, "conclave/") {
+	inModule, isOwn := strings.CutPrefix(pkg, "conclave/")
+	if !isOwn {
 		return -1
 	}
-	for folder := strings.TrimPrefix(pkg, "conclave/"); folder != "."; folder = path.Dir(folder) {
-		isListed := func(folders []string) bool { return slices.Contains(folders, folder) }
-		if layer := slices.IndexFunc(layers, isListed); layer >= 0 {
-			return layer
-		}
-	}
-	return -1
+	folder, _, _ := strings.Cut(inModule, "/")
+	return slices.Index(layers, folder)
 }
 
 // layerViolations checks lines that each hold a package and its imports.
@@ -80,11 +64,11 @@ func TestLintLayers(t *testing.T) {
 		t.Error(violation)
 	}
 	for _, broken := range []string{
-		"conclave/internal/sql/exec fmt conclave/repl/lang",
-		"conclave/internal/text/phrase conclave/engine/view",
+		"conclave/sql/exec fmt conclave/repl/lang",
+		"conclave/util/text/phrase conclave/engine/view",
 		"conclave/repl conclave/internal/server",
-		"conclave/repl/session conclave/repl/command",
-		"conclave/internal/util fmt",
+		"conclave/explain/why conclave/repl/lang",
+		"conclave/misc/helpers fmt",
 	} {
 		if len(layerViolations(broken)) != 1 {
 			t.Errorf("the lint accepts %q", broken)

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/text/linear"
 	"conclave/repl"
-	"conclave/repl/golden"
+	"conclave/util/testutil/golden"
+	"conclave/util/text/linear"
 )
 
 // forScreenReader is an environment that asks for linear text.

@@ -3,9 +3,9 @@ package e2e
 import (
 	"testing"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/testutil/testsize"
 )
 
 // runLine runs a line that must not fail.

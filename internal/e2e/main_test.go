@@ -14,9 +14,9 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"conclave/internal/cli"
-	"conclave/internal/testutil/testsize"
-	"conclave/repl/golden"
 	"conclave/repl/lang"
+	"conclave/util/testutil/golden"
+	"conclave/util/testutil/testsize"
 )
 
 var update = golden.Update

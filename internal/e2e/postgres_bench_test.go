@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/pgtest"
+	"conclave/util/testutil/pgtest"
 )
 
 // BenchmarkPgbenchBesidePostgres runs pgbench's own workloads at scale 1, with four clients.

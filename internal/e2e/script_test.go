@@ -10,15 +10,15 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/engine/enginetest"
 	_ "conclave/engine/enginetest/steady" // makes garbage collection less frequent
-	"conclave/internal/engineapi/clustertest"
-	"conclave/internal/testutil/testsize"
 	"conclave/repl"
 	"conclave/repl/explore"
-	"conclave/repl/golden"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/scripts"
+	"conclave/util/testutil/golden"
+	"conclave/util/testutil/testsize"
 )
 
 // TestScripts runs every script in engine/testdata. A script's name states a property of the
@@ -147,7 +147,7 @@ func checkEnd(t *testing.T, file string) {
 		s.Stream(st, session.Place{File: file}, func(*session.Result) {})
 	}
 	s.End()
-	clustertest.CheckEnd(t, s.Cluster())
+	enginetest.CheckEnd(t, s.Cluster())
 }
 
 // TestSizes covers the limits that would need huge script files: of values, lines and logs.

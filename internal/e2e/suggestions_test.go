@@ -9,13 +9,13 @@ import (
 	"testing"
 	"time"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl"
 	"conclave/repl/compare"
 	"conclave/repl/explore"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/util/testutil/testsize"
 )
 
 // output is what one line printed.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // TestTourExcerptsAreExecuted runs the tour's transaction in a build that records coverage. A plain

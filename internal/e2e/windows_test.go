@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/repl/lesson"
+	"conclave/repl/course/lesson"
 	"conclave/repl/repltest"
 	"conclave/scripts"
 )

@@ -13,11 +13,11 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/course/class"
-	"conclave/internal/course/gradebook"
 	"conclave/internal/lab/check"
 	"conclave/internal/lab/report"
-	"conclave/internal/text/kvtext"
+	"conclave/repl/grade/class"
+	"conclave/repl/grade/gradebook"
+	"conclave/util/text/kvtext"
 )
 
 // gradeClass prints a row for each student, fills in the roster, and returns the exit code. The

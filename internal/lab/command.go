@@ -13,11 +13,11 @@ import (
 	"flag"
 	"fmt"
 
-	"conclave/internal/course/gradebook"
 	"conclave/internal/lab/starter"
-	"conclave/internal/text/kvtext"
 	"conclave/repl"
 	"conclave/repl/command"
+	"conclave/repl/grade/gradebook"
+	"conclave/util/text/kvtext"
 )
 
 const labName = "2pc"

@@ -10,13 +10,13 @@ import (
 	"strings"
 	"time"
 
-	"conclave/internal/course/gradebook"
 	"conclave/internal/lab/check"
 	"conclave/internal/lab/starter"
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/text/bytesize"
-	"conclave/internal/text/flagvalue"
-	"conclave/internal/text/phrase"
+	"conclave/repl/grade/gradebook"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/bytesize"
+	"conclave/util/text/flagvalue"
+	"conclave/util/text/phrase"
 )
 
 // defaultTimeout is well within Gradescope's default of ten minutes.

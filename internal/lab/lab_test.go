@@ -11,9 +11,9 @@ import (
 
 	"conclave/internal/lab/check"
 	"conclave/internal/lab/labtest"
-	"conclave/internal/testutil/testsize"
 	"conclave/repl"
 	"conclave/repl/command"
+	"conclave/util/testutil/testsize"
 )
 
 func TestMain(m *testing.M) {

@@ -9,18 +9,18 @@ import (
 	"strings"
 	"syscall"
 
-	"conclave/internal/course/class"
 	"conclave/internal/lab/check"
 	"conclave/internal/lab/process"
 	"conclave/internal/lab/report"
 	"conclave/internal/lab/wire"
-	"conclave/internal/osfile/signals"
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/text/ascii"
-	"conclave/internal/text/linear"
-	"conclave/internal/text/phrase"
-	"conclave/internal/text/progress"
 	"conclave/repl"
+	"conclave/repl/grade/class"
+	"conclave/util/osfile/signals"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/ascii"
+	"conclave/util/text/linear"
+	"conclave/util/text/phrase"
+	"conclave/util/text/progress"
 )
 
 // exitCode is the cause of a check that ends early, after a signal or a failed write.

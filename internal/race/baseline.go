@@ -12,8 +12,8 @@ import (
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
-	"conclave/internal/text/phrase"
-	"conclave/internal/text/shellword"
+	"conclave/util/text/phrase"
+	"conclave/util/text/shellword"
 )
 
 // baseline holds the runs of one serial order, whose outcomes are right by definition.

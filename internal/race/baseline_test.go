@@ -18,7 +18,7 @@ import (
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // scriptedCommand returns a command whose runs take the given words in turn. A letter runs a statement

@@ -9,7 +9,7 @@ import (
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
-	"conclave/internal/sql/types"
+	"conclave/sql/types"
 )
 
 // A chain is a table in which each row builds on the last one, as with hashes. It forks if a command appends

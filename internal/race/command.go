@@ -6,9 +6,9 @@ import (
 	"strconv"
 
 	"conclave/internal/race/search"
-	"conclave/internal/text/flagvalue"
 	"conclave/repl"
 	"conclave/repl/command"
+	"conclave/util/text/flagvalue"
 )
 
 // Command returns the command `conclave race`.

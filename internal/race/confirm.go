@@ -11,7 +11,7 @@ import (
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // confirmations is how often a finding is replayed. The serial order is run again each time, which

@@ -20,9 +20,9 @@ import (
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/text/progress"
 	"conclave/repl"
+	"conclave/util/testutil/testsize"
+	"conclave/util/text/progress"
 )
 
 func check(t testing.TB, err error) {

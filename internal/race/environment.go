@@ -12,10 +12,10 @@ import (
 	"conclave/internal/race/search"
 	"conclave/internal/server/child"
 	"conclave/internal/server/initfile"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/text/phrase"
-	"conclave/internal/text/progress"
 	"conclave/repl/session"
+	"conclave/sql/sqlerr"
+	"conclave/util/text/phrase"
+	"conclave/util/text/progress"
 )
 
 // environment is the database, the gate in front of it, and the application server.

@@ -13,7 +13,7 @@ import (
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
 	"conclave/internal/server/fault"
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // faultKinds lists the faults that are tried. Those that can break an application server come last.

@@ -11,7 +11,7 @@ import (
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
 	"conclave/internal/server/statement"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/sqlerr"
 )
 
 // A careful program that notices a race gives up, and says so. No serial order has that outcome, but no

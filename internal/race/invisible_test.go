@@ -13,8 +13,8 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"conclave/internal/race/gate"
-	"conclave/internal/text/progress"
 	"conclave/repl"
+	"conclave/util/text/progress"
 )
 
 func extended(statements ...string) (messages []pgproto3.FrontendMessage) {

@@ -9,13 +9,13 @@ import (
 	"strings"
 	"time"
 
-	"conclave/internal/osfile/userfile"
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
 	"conclave/internal/server/fault"
-	"conclave/internal/text/lazy"
-	"conclave/internal/text/shellword"
 	"conclave/repl/session"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/lazy"
+	"conclave/util/text/shellword"
 )
 
 // Options holds the command line of `conclave race`.

@@ -10,8 +10,8 @@ import (
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
 	"conclave/internal/server/statement"
-	"conclave/internal/sql/types"
-	"conclave/internal/text/lazy"
+	"conclave/sql/types"
+	"conclave/util/text/lazy"
 )
 
 // columnUse is what one command has done with a column so far.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/text/shellword"
+	"conclave/util/testutil/testsize"
+	"conclave/util/text/shellword"
 )
 
 func needPsql(t *testing.T) {

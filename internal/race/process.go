@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
-	"conclave/internal/proctree"
 	"conclave/internal/server/child"
+	"conclave/util/osfile/proctree"
 )
 
 // The limits on what is kept of a process's output.

@@ -12,18 +12,18 @@ import (
 
 	"github.com/charmbracelet/x/term"
 
-	"conclave/internal/draw/palette"
-	"conclave/internal/osfile/signals"
-	"conclave/internal/osfile/tty"
-	"conclave/internal/osfile/userfile"
 	"conclave/internal/race/report"
-	"conclave/internal/text/phrase"
-	"conclave/internal/text/progress"
-	"conclave/internal/text/shellword"
 	"conclave/repl"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/repl/terminal"
+	"conclave/util/draw/palette"
+	"conclave/util/osfile/signals"
+	"conclave/util/osfile/tty"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/phrase"
+	"conclave/util/text/progress"
+	"conclave/util/text/shellword"
 )
 
 // The exit codes.

@@ -21,11 +21,11 @@ import (
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
-	"conclave/internal/testutil/pgtest"
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/text/progress"
-	"conclave/internal/text/shellword"
 	"conclave/repl"
+	"conclave/util/testutil/pgtest"
+	"conclave/util/testutil/testsize"
+	"conclave/util/text/progress"
+	"conclave/util/text/shellword"
 )
 
 // result is what a run of the command has printed.

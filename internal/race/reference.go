@@ -6,7 +6,7 @@ import (
 
 	"conclave/internal/race/gate"
 	"conclave/internal/race/search"
-	"conclave/internal/sql/types"
+	"conclave/sql/types"
 )
 
 // Correct programs can have outcomes that no serial order has. Two kinds are recognized, each by a

@@ -15,7 +15,7 @@ import (
 	"conclave/internal/race/search"
 	"conclave/internal/server/fault"
 	"conclave/internal/server/statement"
-	"conclave/internal/text/shellword"
+	"conclave/util/text/shellword"
 )
 
 // run is the record of one run of a schedule.

@@ -16,9 +16,9 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"conclave/internal/race/report"
-	"conclave/internal/testutil/pgtest"
-	"conclave/internal/text/progress"
 	"conclave/repl"
+	"conclave/util/testutil/pgtest"
+	"conclave/util/text/progress"
 )
 
 // counters is a correct web application. /N adds one to counter N under a lock, and to counter 0.

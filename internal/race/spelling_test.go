@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/text/shellword"
+	"conclave/util/testutil/testsize"
+	"conclave/util/text/shellword"
 )
 
 var spellings = flag.String("spellings", "schema+quotes+comments+extended cte+block view+prepare function",

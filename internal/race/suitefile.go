@@ -14,9 +14,9 @@ import (
 
 	"github.com/BurntSushi/toml"
 
-	"conclave/internal/text/phrase"
-	"conclave/internal/text/textfile"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
+	"conclave/util/text/textfile"
 )
 
 // suiteFile is the contents of the file of --suite.

@@ -14,7 +14,7 @@ import (
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
 	"conclave/internal/server/statement"
-	"conclave/internal/sql/types"
+	"conclave/sql/types"
 )
 
 // These tests judge runs that are written out, so they need neither a database nor psql.

@@ -9,7 +9,7 @@ import (
 
 	"conclave/internal/race/gate"
 	"conclave/internal/race/search"
-	"conclave/internal/text/shellword"
+	"conclave/util/text/shellword"
 )
 
 // Nothing tells that an application server has no more statements to send. These are the times without

@@ -5,8 +5,8 @@ import (
 	"os"
 
 	"conclave/internal/server/console"
-	"conclave/internal/sessionapi/live"
 	"conclave/repl"
+	"conclave/repl/session/live"
 )
 
 // showDashboard shows the cluster until the user quits or a signal arrives, and returns the exit

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"conclave/internal/sql/memory"
-	"conclave/internal/text/bytesize"
 	"conclave/repl"
+	"conclave/sql/memory"
+	"conclave/util/text/bytesize"
 )
 
 // defaultMemory is the default of --memory.

@@ -4,8 +4,8 @@ import (
 	"os"
 	"testing"
 
-	"conclave/internal/sessionapi/crashreport"
 	"conclave/repl"
+	"conclave/repl/session/crashreport"
 )
 
 func TestDashboardPanicPrintsStack(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"runtime"
 	"runtime/debug"
 
-	"conclave/internal/osfile/asyncsync"
 	"conclave/repl"
+	"conclave/util/osfile/asyncsync"
 )
 
 // tuneRuntime adapts Go's garbage collector and scheduler to a server, except where GOGC or

@@ -28,7 +28,7 @@
 //  6. pgwire sends the command tag. Outside a block, sql/conn commits first.
 //
 // In a script, repl/session takes the place of pgwire and database. It has no goroutine to block, so
-// it keeps a waiting statement as plain data, which BACK and EXPLORE can restore (repl/rewind).
+// it keeps a waiting statement as plain data, which BACK and EXPLORE can restore (repl/internal/rewind).
 package server
 
 import (
@@ -40,14 +40,14 @@ import (
 	"path/filepath"
 	"strings"
 
+	"conclave/explain/verdict"
 	"conclave/internal/server/child"
 	"conclave/internal/server/database"
 	"conclave/internal/server/fault"
 	"conclave/internal/server/initfile"
-	"conclave/internal/sessionapi/crashreport"
-	"conclave/internal/verdict"
 	"conclave/repl"
 	"conclave/repl/lang"
+	"conclave/repl/session/crashreport"
 )
 
 // DefaultAddress is where the server listens unless it runs a command.

@@ -7,7 +7,7 @@ import (
 	"os/signal"
 	"syscall"
 
-	"conclave/internal/osfile/signals"
+	"conclave/util/osfile/signals"
 )
 
 var signalNames = map[os.Signal]string{os.Interrupt: "SIGINT", syscall.SIGTERM: "SIGTERM", syscall.SIGHUP: "SIGHUP"}

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/text/ascii"
-	"conclave/internal/text/phrase"
-	"conclave/internal/text/progress"
 	"conclave/repl"
 	"conclave/repl/command"
 	"conclave/repl/lang"
+	"conclave/util/text/ascii"
+	"conclave/util/text/phrase"
+	"conclave/util/text/progress"
 )
 
 // Command returns the command `conclave bench`.

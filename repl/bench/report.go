@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // percentiles lists the percentiles that are reported.

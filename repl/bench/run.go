@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/autocommit"
+	"conclave/engine/operation"
 )
 
 // config describes a benchmark.
@@ -169,7 +169,7 @@ func (c *client) loop() {
 		c.pickKeys()
 		began := time.Now()
 		info, err := c.attempt()
-		for ; err == errSettledAsAborted || autocommit.IsRetryable(err); info, err = c.attempt() {
+		for ; err == errSettledAsAborted || operation.IsRetryable(err); info, err = c.attempt() {
 			if err != errSettledAsAborted {
 				c.conflicts.Add(1)
 			}

@@ -10,11 +10,11 @@ import (
 	"strconv"
 	"strings"
 
-	"conclave/internal/text/ascii"
-	"conclave/internal/text/synonym"
-	"conclave/internal/text/version"
 	"conclave/repl"
 	"conclave/repl/lang"
+	"conclave/util/text/ascii"
+	"conclave/util/text/synonym"
+	"conclave/util/text/version"
 )
 
 // Command is one command of the program.

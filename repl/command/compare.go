@@ -6,19 +6,18 @@ import (
 	"path/filepath"
 	"strings"
 
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/text/ascii"
-	"conclave/internal/text/linear"
-	"conclave/internal/text/phrase"
-	"conclave/internal/text/synonym"
-	"conclave/internal/verdict"
+	"conclave/explain/verdict"
 	"conclave/repl"
 	"conclave/repl/compare"
-	"conclave/repl/internal/extension"
-	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
+	"conclave/repl/lang/warning"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/ascii"
+	"conclave/util/text/linear"
+	"conclave/util/text/phrase"
+	"conclave/util/text/synonym"
 )
 
 // Compare returns the command `conclave compare`.
@@ -54,7 +53,7 @@ of one transfer at each crash point, and reports the transfer's outcome.`,
 func describeConfigurations() string {
 	names := lang.UnderNames()
 	text := fmt.Sprintf("The default configurations are %s. --under also accepts %s.",
-		phrase.And(names[:extension.NumDefaultConfigs]), phrase.And(names[extension.NumDefaultConfigs:]))
+		phrase.And(names[:lang.NumDefaultConfigs]), phrase.And(names[lang.NumDefaultConfigs:]))
 	return strings.Join(phrase.Wrap(text, 79), "\n")
 }
 

@@ -8,12 +8,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"conclave/internal/course/exercise"
-	"conclave/internal/course/syllabus"
-	"conclave/internal/osfile/paths"
-	"conclave/internal/text/kvtext"
 	"conclave/repl"
-	"conclave/repl/lesson"
+	"conclave/repl/course/exercise"
+	"conclave/repl/course/lesson"
+	"conclave/repl/course/syllabus"
+	"conclave/util/osfile/paths"
+	"conclave/util/text/kvtext"
 )
 
 // completer finds the candidates for the last word of a command line. It derives them from the

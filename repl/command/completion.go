@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"conclave/repl"
-	"conclave/repl/lesson"
+	"conclave/repl/course/lesson"
 )
 
 // bashFallback replaces a function of cobra's bash script that needs the bash-completion package.

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl"
+	"conclave/util/testutil/testsize"
 )
 
 // TestMain runs the test binary as the program when a completion script calls it.

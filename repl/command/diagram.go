@@ -7,14 +7,14 @@ import (
 	"path/filepath"
 	"strings"
 
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/text/phrase"
 	"conclave/repl"
-	"conclave/repl/handout"
-	"conclave/repl/internal/scriptinput"
+	"conclave/repl/course/lesson"
+	"conclave/repl/internal/handout"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
+	"conclave/repl/scriptrun"
 	"conclave/repl/session"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/phrase"
 )
 
 // diagramFlags holds the flags of `conclave diagram`.
@@ -81,7 +81,7 @@ func (d *diagramFlags) run(o *repl.Options, args []string) int {
 	case format != "svg" && format != "mmd" && format != "txt":
 		return Usage(o, "diagram", "%s is not an .svg, .mmd or .txt file", file)
 	}
-	if err := userfile.CheckReport("-o", file, scriptinput.Files(args...)...); err != nil {
+	if err := userfile.CheckReport("-o", file, scriptrun.InputFiles(args...)...); err != nil {
 		return Usage(o, "diagram", "%v", err)
 	}
 	script, err := loadScript(o, args)

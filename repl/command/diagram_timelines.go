@@ -4,12 +4,12 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/draw/timeline"
-	"conclave/internal/draw/timeline/txns"
-	"conclave/repl/handout"
-	"conclave/repl/internal/observe"
+	"conclave/repl/diagram/txns"
+	"conclave/repl/internal/handout"
 	"conclave/repl/lang"
+	"conclave/repl/scriptrun"
 	"conclave/repl/session"
+	"conclave/util/draw/timeline"
 )
 
 // drawsTimelines reports whether to draw timelines. They are the default for a script that has a
@@ -27,7 +27,7 @@ func (d *diagramFlags) drawsTimelines(s handout.Script, format string) bool {
 func drawTimelines(
 	s handout.Script, config session.Config, format string,
 ) (text string, failures []session.Failure, err error) {
-	var runner *observe.Runner
+	var runner *scriptrun.Runner
 	var all []*timeline.Timeline
 	isDrawn := map[string]bool{}
 	collect := func() {
@@ -40,8 +40,8 @@ func drawTimelines(
 			}
 		}
 	}
-	config.Trace = observe.WholeTrace
-	if runner, err = observe.New(config, observe.Hooks{Collect: collect}); err != nil {
+	config.Trace = scriptrun.WholeTrace
+	if runner, err = scriptrun.New(config, scriptrun.Hooks{Collect: collect}); err != nil {
 		return "", nil, err
 	}
 	runner.Run(s.File, s.Stmts)

@@ -8,12 +8,12 @@ import (
 	"os"
 	"strings"
 
-	"conclave/internal/course/exercise"
-	"conclave/internal/osfile/paths"
 	"conclave/repl"
-	"conclave/repl/internal/grade"
+	"conclave/repl/course/exercise"
+	"conclave/repl/grade"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/osfile/paths"
 )
 
 // exerciseFlags holds the flags of `conclave exercise`.

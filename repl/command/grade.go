@@ -11,13 +11,13 @@ import (
 	"strings"
 	"time"
 
-	"conclave/internal/course/class"
-	"conclave/internal/course/gradebook"
-	"conclave/internal/text/bytesize"
-	"conclave/internal/text/flagvalue"
 	"conclave/repl"
-	"conclave/repl/internal/grade"
+	"conclave/repl/grade"
+	"conclave/repl/grade/class"
+	"conclave/repl/grade/gradebook"
 	"conclave/repl/lang"
+	"conclave/util/text/bytesize"
+	"conclave/util/text/flagvalue"
 )
 
 // gradeFlags holds the flags of `conclave grade`.

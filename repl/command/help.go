@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/phrase"
 	"conclave/repl"
+	"conclave/util/text/phrase"
 )
 
 // Help returns the help text for c.

@@ -7,13 +7,13 @@ import (
 	"fmt"
 
 	"conclave/engine"
-	"conclave/internal/explain/recordtext"
-	"conclave/internal/sessionapi/walrows"
-	"conclave/internal/text/phrase"
+	"conclave/explain/recordtext"
 	"conclave/repl"
 	"conclave/repl/lang"
 	"conclave/repl/result"
+	"conclave/repl/result/walrows"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // exitDamaged is the exit code of `conclave inspect` for a damaged folder.

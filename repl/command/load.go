@@ -4,12 +4,12 @@ import (
 	"flag"
 	"strings"
 
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/verdict"
+	"conclave/explain/verdict"
 	"conclave/repl"
 	"conclave/repl/compare"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/osfile/userfile"
 )
 
 // loadCmd holds the flags of `conclave load`, translated into statements.

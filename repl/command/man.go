@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"strings"
 
-	"conclave/internal/text/version"
 	"conclave/repl"
+	"conclave/repl/course/lesson"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
+	"conclave/util/text/version"
 )
 
 // manCommand returns the command `conclave man`.

@@ -14,13 +14,13 @@ import (
 	"github.com/charmbracelet/x/term"
 	"golang.org/x/text/encoding/charmap"
 
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/schedule/pasted"
-	"conclave/internal/text/phrase"
-	"conclave/internal/text/textfile"
 	"conclave/repl"
 	"conclave/repl/lang"
+	"conclave/repl/schedule/pasted"
 	"conclave/repl/session"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/phrase"
+	"conclave/util/text/textfile"
 )
 
 // Schedule returns the command `conclave schedule`.

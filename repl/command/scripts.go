@@ -4,16 +4,15 @@ import (
 	"flag"
 	"strings"
 
-	"conclave/internal/course/quiz"
-	"conclave/internal/course/syllabus"
-	"conclave/internal/text/ascii"
-	"conclave/internal/text/flagvalue"
-	"conclave/internal/text/linear"
 	"conclave/repl"
-	"conclave/repl/internal/lessoncmd"
+	"conclave/repl/course/lesson"
+	"conclave/repl/course/quiz"
+	"conclave/repl/course/syllabus"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
 	"conclave/repl/session"
+	"conclave/util/text/ascii"
+	"conclave/util/text/flagvalue"
+	"conclave/util/text/linear"
 )
 
 // Scripts returns the root command, which runs scripts, standard input or the prompt.
@@ -100,7 +99,7 @@ the same way.`,
 			if l.File() == args[0] {
 				name = args[0]
 			}
-			lessoncmd.Set(o)
+			o.IsLesson = true
 			return repl.Begin(o, "LESSON "+lang.Quote(name))
 		},
 	}

@@ -5,7 +5,7 @@ package command
 import (
 	"os"
 
-	"conclave/internal/osfile/signals"
+	"conclave/util/osfile/signals"
 )
 
 // TerminatingSignals returns the signals that a command should catch in order to end cleanly: Ctrl-C,

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/explain/why"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/trait"
+	"conclave/explain/txntrace"
+	"conclave/explain/why"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // The table has the totals of a script, and the results that its clients got. This file adds what the models of

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/verdict"
-	"conclave/repl/internal/compareconfig"
+	"conclave/explain/verdict"
+	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
 )
@@ -23,7 +23,7 @@ func Scripts(
 	t := result.NewTable("protocol", "committed:n", "aborted:n", "unknown:n", "blocked:n",
 		"waits:n", "waited", "messages:n", "forced:n", "syncs:n", "check")
 	var all, runs []*run
-	for _, name := range compareconfig.Names(names, script.Stmts) {
+	for _, name := range lang.CompareConfigs(names, script.Stmts) {
 		r := runScript(name, script, config, stop)
 		all = append(all, r)
 		if r.excluded != "" {

@@ -7,14 +7,14 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/engine/crashpoint"
 	_ "conclave/engine/enginetest/steady" // makes garbage collection less frequent
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/compare"
-	"conclave/repl/golden"
+	"conclave/repl/course/lesson"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
 	"conclave/repl/session"
+	"conclave/util/testutil/golden"
+	"conclave/util/testutil/testsize"
 )
 
 // runCompare returns the rows, each formatted as "(none, 1, 0, ...)", and the notes.

@@ -6,15 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/protocol"
-	"conclave/internal/text/phrase"
+	"conclave/engine/crashpoint"
+	"conclave/engine/errcode"
+	"conclave/engine/protocol"
 	"conclave/repl/diagram"
-	"conclave/repl/internal/compareconfig"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // This file builds the crash table. Its rows are the points at which a coordinator can crash during
@@ -150,7 +149,7 @@ type crashRow struct {
 
 // Crashes builds the crash table, with one run for each cell.
 func Crashes(names []string, seed uint64) *CrashTable {
-	t := &CrashTable{names: compareconfig.Names(names, nil)}
+	t := &CrashTable{names: lang.CompareConfigs(names, nil)}
 	for _, point := range crashPoints {
 		row := crashRow{point: point[0], state: point[1]}
 		for _, name := range t.names {

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"conclave/engine/view"
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/text/phrase"
-	"conclave/internal/verdict"
+	"conclave/explain/txntrace"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // This file compares two runs of one script, each under its own configuration, and describes in a

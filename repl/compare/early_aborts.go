@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/trait"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // earlyAborts counts the transactions that were aborted before their COMMIT, such as the victim of a

@@ -4,12 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/verdict"
-	"conclave/repl/internal/compareconfig"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/transient"
+	"conclave/engine/errcode"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/repl/result"
 	"conclave/repl/session"
 )
@@ -98,11 +96,11 @@ func overrideLimits(runs []*run, file string) (limits []verdict.Limit) {
 // replicaLimits returns a limit if the user has asked for replication, and the row replicated has another
 // number of replicas.
 func replicaLimits(runs []*run, given int) []verdict.Limit {
-	hasRow := slices.ContainsFunc(runs, func(r *run) bool { return r.name == compareconfig.Replicated })
-	if !hasRow || given <= 1 || given == compareconfig.NumReplicas {
+	hasRow := slices.ContainsFunc(runs, func(r *run) bool { return r.name == lang.ReplicatedConfig })
+	if !hasRow || given <= 1 || given == lang.NumComparedReplicas {
 		return nil
 	}
-	return []verdict.Limit{verdict.ReplacedReplicas{Given: given, Used: compareconfig.NumReplicas}}
+	return []verdict.Limit{verdict.ReplacedReplicas{Given: given, Used: lang.NumComparedReplicas}}
 }
 
 // collectPending records the scheduled statements that the current cluster will never run.
@@ -128,7 +126,7 @@ type failure struct {
 func (r *run) recordFailure(res *session.Result, resp *response) {
 	switch {
 	case !affectsTable(res.Stmt):
-	case resp != nil && resp.column != "" && transient.Is(res.Error.Code): // the table counts it
+	case resp != nil && resp.column != "" && errcode.IsTransient(res.Error.Code): // the table counts it
 	case res.Error.Code == errcode.TxnAborted: // it follows from an earlier error
 	case res.By == result.ByService && res.Error.Code != errcode.Invariant: // the service handles it
 	default:

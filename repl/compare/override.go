@@ -6,13 +6,10 @@ import (
 	"slices"
 	"strconv"
 
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/compareconfig"
-	"conclave/repl/internal/extension"
-	"conclave/repl/internal/implied"
-	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // A configuration is only a default. The script can replace it for all later transactions (SET, CLUSTER,
@@ -42,7 +39,7 @@ type openTxn struct {
 }
 
 func newSettingTracker(configuration string) *settingTracker {
-	name, value := compareconfig.Setting(configuration)
+	name, value := lang.SettingOfConfig(configuration)
 	return &settingTracker{name: name, configured: value, current: assignment{value: value}, open: map[string]openTxn{}}
 }
 
@@ -63,7 +60,7 @@ func (t *settingTracker) beforeStatement(s *session.Sessions, st lang.Stmt) {
 		t.lesson = nil
 	}
 	switch st.(type) {
-	case lang.Lesson, extension.Exercise:
+	case lang.Lesson, lang.Exercise:
 		t.lesson = st
 	}
 }
@@ -71,7 +68,7 @@ func (t *settingTracker) beforeStatement(s *session.Sessions, st lang.Stmt) {
 func (t *settingTracker) onResult(s *session.Sessions, res *session.Result) {
 	switch st := res.Stmt.(type) {
 	case lang.Set:
-		if res.Error == nil && slices.Contains(implied.Assigned(st), t.name) {
+		if res.Error == nil && slices.Contains(lang.AssignedNames(st), t.name) {
 			t.onSet(s, st, res)
 		}
 	case lang.Cluster, lang.Back:
@@ -143,7 +140,7 @@ func (t *settingTracker) isFixedByTxn() bool {
 
 // read returns the value that the setting has now.
 func (t *settingTracker) read(s *session.Sessions) string {
-	if t.name == compareconfig.Replicas {
+	if t.name == lang.ReplicasSetting {
 		return strconv.Itoa(cmp.Or(s.Cluster().Replicas(), 1))
 	}
 	return s.Setting(t.name)

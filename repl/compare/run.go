@@ -8,19 +8,16 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
+	"conclave/engine/protocol"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/protocol"
-	"conclave/internal/text/phrase"
-	"conclave/internal/verdict"
-	"conclave/internal/verdict/checklimit"
-	"conclave/repl/internal/compareconfig"
-	"conclave/repl/internal/observe"
-	"conclave/repl/internal/scriptlimit"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/warning"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
+	"conclave/repl/lang/warning"
+	"conclave/repl/scriptrun"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // COMPARE runs one script under several configurations and prints a table with a row for each. A
@@ -59,7 +56,7 @@ type run struct {
 	began        time.Duration        // virtual time at which the current statement started
 	counting     bool                 // the current cluster has run a statement since collectStats
 	isGoingBack  bool                 // the current statement is a BACK, after which the cluster continues
-	scriptLimits scriptlimit.Tracker
+	scriptLimits scriptrun.LimitTracker
 	numRead      int // the later commits are those of the current cluster
 }
 
@@ -69,7 +66,7 @@ func runScript(name string, script Script, config session.Config, stop func() bo
 	r.level = levelOf(script)
 	r.earlyAborts.isOmitted = map[uint64]bool{}
 	r.setting = newSettingTracker(name)
-	runner, err := observe.New(r.sessionConfig(config), observe.Hooks{
+	runner, err := scriptrun.New(r.sessionConfig(config), scriptrun.Hooks{
 		Next: r.onNext, Collect: r.collectStats, Before: r.beforeStatement, Result: r.onResult,
 		Stop: func() bool { return stop() || r.excluded != "" },
 	})
@@ -113,8 +110,8 @@ func levelOf(script Script) engine.Level {
 // sessionConfig returns the session options for this run: the user's, except that errors do not
 // stop the script.
 func (r *run) sessionConfig(c session.Config) session.Config {
-	if r.name == compareconfig.Replicated {
-		c.Replicas = compareconfig.NumReplicas
+	if r.name == lang.ReplicatedConfig {
+		c.Replicas = lang.NumComparedReplicas
 	}
 	return session.Config{
 		Nodes: c.Nodes, Seed: c.Seed, Splits: c.Splits, ReadFile: c.ReadFile, Lessons: c.Lessons,
@@ -194,9 +191,9 @@ func (r *run) collectStats() {
 		r.unchecked = true
 		return
 	}
-	r.limits = append(r.limits, checklimit.Of(c)...)
+	r.limits = append(r.limits, verdict.LimitsOf(c)...)
 	search := c.Tooling().Search(r.level)
-	r.limits = append(r.limits, checklimit.OfSearch(search)...)
+	r.limits = append(r.limits, verdict.LimitsOfSearch(search)...)
 	for _, anomaly := range search.Anomalies {
 		if !slices.Contains(r.anomalies, anomaly.Name) {
 			r.anomalies = append(r.anomalies, anomaly.Name)
@@ -299,8 +296,8 @@ func (r *run) conflictsWithConfig(res *session.Result) bool {
 	// A SET failed: either the configuration's own (line 0), or the script's choice of a protocol
 	// that cannot use replicas.
 	case !isCluster:
-		return res.Line == 0 || r.name == compareconfig.Replicated && res.Stmt.(lang.Set).Name == "protocol"
-	case r.name == compareconfig.Replicated:
+		return res.Line == 0 || r.name == lang.ReplicatedConfig && res.Stmt.(lang.Set).Name == "protocol"
+	case r.name == lang.ReplicatedConfig:
 		// The script asks for one or two nodes, too few for the configuration's three replicas.
 		return !st.HasReplicas && st.HasNodes && st.Nodes.In(1, 2)
 	}

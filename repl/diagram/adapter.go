@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/explain/sequence"
+	"conclave/explain/sequence"
 )
 
 // This file converts between the events of package sequence and the released Item.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/explain/sequence"
+	"conclave/explain/sequence"
 )
 
 // builtDiagram returns a diagram as a caller would build it. n1 is in doubt from its second row to its fourth.

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"conclave/internal/explain/sequence"
+	"conclave/explain/sequence"
 )
 
 // arrange assigns the events of a chart to rows.

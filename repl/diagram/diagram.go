@@ -4,9 +4,9 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/draw/cells"
-	"conclave/internal/explain/sequence"
-	"conclave/internal/text/phrase"
+	"conclave/explain/sequence"
+	"conclave/util/draw/cells"
+	"conclave/util/text/phrase"
 )
 
 // Client is the name of the first column.

@@ -14,7 +14,7 @@ import (
 	"conclave/engine"
 	_ "conclave/engine/enginetest/steady"
 	"conclave/repl/diagram"
-	"conclave/repl/golden"
+	"conclave/util/testutil/golden"
 )
 
 // TestText compares the diagram of each scenario with its golden file (golden.Hold).

@@ -1,6 +1,6 @@
 package diagram
 
-import "conclave/internal/draw/svg"
+import "conclave/util/draw/svg"
 
 // Grid is a table that renders as SVG in the style of the diagrams. The first field of each row is
 // its heading.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/draw/svg"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/util/draw/svg"
+	"conclave/util/text/phrase"
 )
 
 // Handout shows all transactions of a script, each with its statements, for slides and print.

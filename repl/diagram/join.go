@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"conclave/internal/explain/sequence"
+	"conclave/explain/sequence"
 )
 
 // joined returns the diagram as it is drawn. A message that has a row for its send and one for its

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"conclave/engine"
-	"conclave/internal/explain/sequence"
-	"conclave/internal/text/phrase"
+	"conclave/explain/sequence"
 	"conclave/repl/diagram"
+	"conclave/util/text/phrase"
 )
 
 // The dashboard draws only the latest events of a long transaction, so its diagrams fit no key in advance.

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/testutil/testsize"
+	"conclave/explain/txntrace"
 	"conclave/repl/diagram"
+	"conclave/util/testutil/testsize"
 )
 
 // TestRandomRuns draws every transaction of simulation runs with faults, from complete and

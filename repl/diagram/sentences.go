@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"conclave/internal/explain/sequence"
-	"conclave/internal/text/linear"
+	"conclave/explain/sequence"
+	"conclave/util/text/linear"
 )
 
 func init() { linear.OfDiagram = func(d any) string { return d.(*Diagram).sentences() } }

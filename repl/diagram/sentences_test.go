@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/text/linear"
 	"conclave/repl/diagram"
+	"conclave/util/testutil/testsize"
+	"conclave/util/text/linear"
 )
 
 // fateWords has the words that follow the label of a message that does not simply arrive.

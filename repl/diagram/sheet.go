@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"conclave/internal/draw/svg"
+	"conclave/util/draw/svg"
 )
 
 // sheet is an SVG drawing in progress. Text is painted last, with a halo in the background colour,

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"conclave/internal/explain/sequence"
+	"conclave/explain/sequence"
 )
 
 // slot is a mark or one end of a message, which the arranger has to place in a row.

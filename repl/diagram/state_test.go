@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/diagram"
+	"conclave/util/testutil/testsize"
 )
 
 // TestDiagramAgreesWithTheNodes crashes each node at each point that a commit reaches, under every protocol.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/draw/svg"
-	"conclave/internal/text/keyfit"
+	"conclave/util/draw/svg"
+	"conclave/util/text/keyfit"
 )
 
 // Dimensions of an SVG diagram, in pixels unless noted.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	"conclave/internal/draw/svg"
+	"conclave/util/draw/svg"
 )
 
 // This file draws single items in SVG: marks, which sit on one lifeline, and arrows.

@@ -7,8 +7,8 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/draw/svg"
-	"conclave/internal/text/phrase"
+	"conclave/util/draw/svg"
+	"conclave/util/text/phrase"
 )
 
 // Overlaps returns the pairs of texts in the SVG that overlap each other or the edge.

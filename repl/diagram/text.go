@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/draw/cells"
-	"conclave/internal/text/phrase"
+	"conclave/util/draw/cells"
+	"conclave/util/text/phrase"
 )
 
 // Line is one line of a text diagram, split into spans of one tone each.

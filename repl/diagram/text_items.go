@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/draw/cells"
-	"conclave/internal/text/phrase"
+	"conclave/util/draw/cells"
+	"conclave/util/text/phrase"
 )
 
 // This file draws single items as text: marks, which sit on one lifeline, and arrows.

@@ -1,6 +1,6 @@
 package diagram
 
-import "conclave/internal/explain/sequence"
+import "conclave/explain/sequence"
 
 // rowTimes returns each row's time for the left margin, or nil if all rows have the same time. If
 // the diagram is short compared with its start time, the times are offsets such as +2ms.

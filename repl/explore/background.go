@@ -4,10 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/repl/internal/extension"
-	"conclave/repl/internal/trait"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/repl/session"
 )
 
@@ -57,7 +56,7 @@ func (p *Program) addDeadline(st lang.Stmt, g gate) {
 		return
 	}
 	name := p.addGate("deadline", g)
-	expire := lang.Statement{Session: name, Node: extension.StepSaga{Name: start.Name}}
+	expire := lang.Statement{Session: name, Node: lang.StepSaga{Name: start.Name}}
 	t := p.thread(name)
 	t.stmts = append(t.stmts, step{Statement: expire})
 }

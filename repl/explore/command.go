@@ -10,15 +10,15 @@ import (
 	"runtime/debug"
 	"time"
 
-	"conclave/internal/osfile/signals"
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/text/phrase"
-	"conclave/internal/text/progress"
 	"conclave/repl"
 	"conclave/repl/command"
-	"conclave/repl/internal/scriptinput"
 	"conclave/repl/lang"
+	"conclave/repl/scriptrun"
 	"conclave/repl/session"
+	"conclave/util/osfile/signals"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/phrase"
+	"conclave/util/text/progress"
 )
 
 // Command returns the `conclave explore` subcommand.
@@ -97,7 +97,7 @@ func (e *exploreCommand) run(o *repl.Options, args []string) int {
 		defer debug.SetMemoryLimit(debug.SetMemoryLimit(int64(opts.Memory + overhead)))
 	}
 	opts.States = max(opts.States, 0)
-	if err := userfile.CheckOutput("-o", e.out, scriptinput.Files(args[0])...); err != nil {
+	if err := userfile.CheckOutput("-o", e.out, scriptrun.InputFiles(args[0])...); err != nil {
 		return command.Usage(o, "explore", "%v", err)
 	}
 	name, src, err := o.ReadScript(args[0])

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"conclave/engine/enginetest"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // These tests run each script with and without Options.NoReduction, and compare what the searches

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // An example is a script that shows one result of the report, or a blocked state. It follows the

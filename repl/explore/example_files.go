@@ -10,10 +10,10 @@ import (
 	"strings"
 	"unicode"
 
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/text/phrase"
-	"conclave/internal/text/shellword"
 	"conclave/repl/lang"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/phrase"
+	"conclave/util/text/shellword"
 )
 
 // createExampleDir creates the folder of --examples, unless it exists and is empty.

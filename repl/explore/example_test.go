@@ -13,9 +13,9 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/testutil/testsize"
 )
 
 var exampleScripts = flag.Int("examples", testsize.Pick(6, 60), "how many generated scripts to write examples for")

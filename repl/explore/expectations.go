@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/trait"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // With Options.Expect, the expectations of a script (=> and EXPECT) must hold in every order. Each

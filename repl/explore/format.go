@@ -3,7 +3,7 @@ package explore
 import (
 	"strings"
 
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // reportWidth is the maximum width of a report line, in columns.

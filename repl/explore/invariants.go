@@ -8,12 +8,10 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/keyrange"
-	"conclave/internal/text/phrase"
-	"conclave/internal/verdict"
-	"conclave/repl/internal/extension"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // checkState describes the invariant violations in the runner's current state, or returns "".
@@ -237,7 +235,7 @@ func (t *thread) startsWithBegin() bool {
 
 // nodesOf returns the nodes that host the keys that a statement may touch.
 func nodesOf(c *engine.Cluster, st lang.Stmt) []string {
-	if _, expires := st.(extension.StepSaga); expires {
+	if _, expires := st.(lang.StepSaga); expires {
 		return c.NodeNames()
 	}
 	op, onData := session.OpOf(st)
@@ -249,5 +247,5 @@ func nodesOf(c *engine.Cluster, st lang.Stmt) []string {
 	if !onData {
 		return nil
 	}
-	return []string{keyrange.Of(c.RangeViews(), op.Key).Node}
+	return []string{view.RangeOf(c.RangeViews(), op.Key).Node}
 }

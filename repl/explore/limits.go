@@ -3,10 +3,8 @@ package explore
 import (
 	"slices"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/verdict"
-	"conclave/internal/verdict/checklimit"
-	"conclave/repl/internal/transient"
+	"conclave/engine/errcode"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -38,10 +36,10 @@ func (run *runner) checkLimits() []verdict.Limit {
 	if slices.ContainsFunc(run.crashed, func(node string) bool { return !slices.Contains(live, node) }) {
 		return nil
 	}
-	limits := append(checklimit.Of(run.cluster), checklimit.ViolatedInvariants(run.cluster)...)
+	limits := append(verdict.LimitsOf(run.cluster), verdict.ViolatedInvariants(run.cluster)...)
 	for _, check := range run.program.checks {
 		search := run.cluster.Tooling().Search(session.LevelOf(check))
-		limits = append(limits, checklimit.OfSearch(search)...)
+		limits = append(limits, verdict.LimitsOfSearch(search)...)
 	}
 	return limits
 }
@@ -83,7 +81,7 @@ func (s *search) failureLimits(thread int) (limits []verdict.Limit) {
 			continue
 		}
 		// A fault can make any statement fail, so an error that needs none is the one to report.
-		causes := slices.DeleteFunc(slices.Clone(errs), func(e verdict.StatementError) bool { return transient.Is(e.Code) })
+		causes := slices.DeleteFunc(slices.Clone(errs), func(e verdict.StatementError) bool { return errcode.IsTransient(e.Code) })
 		if len(causes) == 0 {
 			causes = errs
 		}

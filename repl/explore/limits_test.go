@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/verdict"
+	"conclave/explain/verdict"
 )
 
 const (

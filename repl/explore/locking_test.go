@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // lockingSkew is write skew under two-phase locking, which deadlocks in some interleavings.

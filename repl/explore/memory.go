@@ -3,8 +3,8 @@ package explore
 import (
 	"errors"
 
-	"conclave/internal/text/bytesize"
-	"conclave/internal/text/phrase"
+	"conclave/util/text/bytesize"
+	"conclave/util/text/phrase"
 )
 
 // Size is an amount of memory in bytes. As a flag it is written 500MB or 4GB.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -16,11 +16,11 @@ import (
 
 // reductions returns the engine's reductions for the program, which are off unless it is plain.
 // mayAllCrash says whether the search can have all nodes down at once.
-func (p *Program) reductions(mayAllCrash bool) hooktype.Reductions {
+func (p *Program) reductions(mayAllCrash bool) tooling.Reductions {
 	if !p.isReducible() || p.stopOnError || p.contains(func(st lang.Stmt) bool { return !isPlain(st) }) {
-		return hooktype.Reductions{}
+		return tooling.Reductions{}
 	}
-	r := hooktype.Reductions{On: true, SkipProbes: true, OneWriter: !mayAllCrash && p.hasOneWriter()}
+	r := tooling.Reductions{On: true, SkipProbes: true, OneWriter: !mayAllCrash && p.hasOneWriter()}
 	// A CHECK may demand more than a transaction's own level, and then any read can be on a cycle.
 	namesLevel := func(check lang.Check) bool { return session.LevelOf(check) != engine.CheckOwn }
 	r.ForgetReads = !slices.ContainsFunc(p.checks, namesLevel) && !p.contains(selectsSerializable)

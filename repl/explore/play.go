@@ -1,9 +1,8 @@
 package explore
 
 import (
-	"conclave/internal/sessionapi/play"
-	"conclave/repl/internal/playstep"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 )
 
 // expandPlays adds after each PLAY the statements of its steps, so that the search tries every
@@ -37,7 +36,7 @@ func expandPlays(stmts []lang.Statement) (expanded []lang.Statement, dropsValues
 				add(lang.Statement{Pos: at, Session: step.Session(), Node: lang.Begin{}})
 			}
 			at.Col++
-			add(lang.Statement{Pos: at, Session: step.Session(), Node: playstep.Statement(step)})
+			add(lang.Statement{Pos: at, Session: step.Session(), Node: lang.StatementOfStep(step)})
 		}
 	}
 	return expanded, dropsValues

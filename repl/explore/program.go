@@ -6,11 +6,10 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sessionapi/play"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/unexplorable"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
+	"conclave/repl/lang/trait"
 	"conclave/repl/session"
 )
 
@@ -115,7 +114,7 @@ func (p *Program) filter(stmts []lang.Statement) (kept, checks []lang.Statement,
 	current := mainSession
 	for _, st := range stmts {
 		st.Session = cmp.Or(st.Session, current)
-		if why := unexplorable.Reason(st.Node); why != "" {
+		if why := lang.WhyUnexplorable(st.Node); why != "" {
 			return nil, nil, p.errorAt(st, "UNSUPPORTED: %s", why)
 		}
 		does := lang.RowOf(st.Node).Does // the statement's traits

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // The model checker finds the known weakness of each protocol, and no other.

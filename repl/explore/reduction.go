@@ -2,7 +2,7 @@ package explore
 
 import (
 	"conclave/engine"
-	"conclave/internal/engineapi/operation"
+	"conclave/engine/operation"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"conclave/engine"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 var randomScripts = flag.Int("scripts", testsize.Scale(1, 5, 10),

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/phrase"
-	"conclave/internal/verdict"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
+	"conclave/util/text/phrase"
 )
 
 // Report is the result of a search. Choices counts transitions, and Ends counts terminal states.

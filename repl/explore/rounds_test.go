@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // The report does not depend on the number of workers, whether the search completes, hits a limit

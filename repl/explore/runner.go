@@ -10,11 +10,11 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/verdict"
-	"conclave/repl/internal/warning"
+	"conclave/engine/errcode"
+	"conclave/engine/tooling"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
+	"conclave/repl/lang/warning"
 	"conclave/repl/session"
 )
 
@@ -37,10 +37,10 @@ type runner struct {
 
 // runOptions is what all runners of a search have in common.
 type runOptions struct {
-	limits     faultCounts         // the fault budget of a whole path
-	expect     bool                // expectations are checked
-	reduce     bool                // with partial-order reduction, crashTarget is chosen first
-	reductions hooktype.Reductions // the further reductions of a plain program (plain.go)
+	limits     faultCounts        // the fault budget of a whole path
+	expect     bool               // expectations are checked
+	reduce     bool               // with partial-order reduction, crashTarget is chosen first
+	reductions tooling.Reductions // the further reductions of a plain program (plain.go)
 }
 
 // stepInfo is what a runner observed during its last transition. It is not part of the state.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/verdict"
+	"conclave/explain/verdict"
 )
 
 // Options sets the fault budget and the resource limits of a search.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/util/text/phrase"
 )
 
 // transition is one step of the model checker. It is compact because the search stores one for

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"conclave/internal/verdict"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/repl/rewind"
+	"conclave/repl/internal/rewind"
 )
 
 // worker expands states, that is, it computes their successors. It owns one runner (a live cluster

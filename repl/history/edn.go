@@ -8,8 +8,8 @@ import (
 	"strconv"
 
 	"conclave/engine"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/util/text/phrase"
 )
 
 // This file writes a history in EDN, the data notation of Clojure, for Jepsen's checker Elle. The

@@ -13,7 +13,7 @@ import (
 	"unicode/utf8"
 
 	"conclave/engine"
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // maxLine is the maximum length of a line in bytes.

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/util/text/phrase"
 )
 
 // Append appends a history in the JSON format, one object per line.

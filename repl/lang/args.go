@@ -1,10 +1,6 @@
 package lang
 
-import (
-	"reflect"
-
-	"conclave/repl/internal/extension"
-)
+import "reflect"
 
 // arg describes a kind of statement argument, such as a key or a duration. A form is a statement's
 // syntax as HELP shows it (see grammar.go), and its lower-case words are the arguments.
@@ -87,11 +83,11 @@ var kindOfName = map[string]*arg{
 		read: (*cursor).name},
 	"lesson":  {description: "the name of a lesson", offer: OfferLesson, read: (*cursor).name},
 	"session": {description: "a session", offer: OfferSession, read: (*cursor).session},
-	"exercise": {description: "the name of an exercise", offer: extension.OfferExercise,
+	"exercise": {description: "the name of an exercise", offer: OfferExercise,
 		read: (*cursor).name},
 	"point": {description: "a crash point (HELP POINTS lists them)", offer: OfferPoint,
 		read: (*cursor).point},
-	"range": {description: "a range (r1, r2, ...)", offer: extension.OfferRange, read: (*cursor).rangeName},
+	"range": {description: "a range (r1, r2, ...)", offer: OfferRange, read: (*cursor).rangeName},
 	"under": {description: "a protocol, a mode, an isolation level or a timestamp source",
 		offer: OfferUnder, read: (*cursor).compareConfig},
 	"timer":    {description: "a timer", offer: OfferTimer, read: (*cursor).timer},

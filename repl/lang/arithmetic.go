@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/engineapi/operation"
-	"conclave/internal/text/lazy"
-	"conclave/repl/internal/warning"
+	"conclave/engine/operation"
+	"conclave/repl/lang/warning"
+	"conclave/util/text/lazy"
 )
 
 // This file words the error of a write whose value is an expression of several words, as in PUT b x + 100.

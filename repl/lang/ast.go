@@ -4,8 +4,6 @@ import (
 	"math"
 	"strconv"
 	"time"
-
-	"conclave/repl/internal/extension"
 )
 
 // Each statement is a struct with one field per argument. Field tags guide the parser (grammar.go):
@@ -27,7 +25,7 @@ type Statement struct {
 	// transaction.
 	Txn TxnID
 	// BareName, if not nil, is an argument such as r1 or T1 that the user may not have meant as data.
-	BareName *extension.BareName
+	BareName *BareName
 
 	// canonical caches the canonical text. The parser sets it when the source is already canonical,
 	// as most lines of a long script are. To change Node, build a new Statement.

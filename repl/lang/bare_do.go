@@ -3,7 +3,7 @@ package lang
 import (
 	"strings"
 
-	"conclave/internal/sql/parse"
+	"conclave/sql/parse"
 )
 
 // A DO at the end of a line is either a saga's step that lacks its writes, or the start of a block of SQL, whose

@@ -4,18 +4,16 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-
-	"conclave/repl/internal/extension"
 )
 
 // bareName returns Statement.BareName for st, whose tokens are toks.
-func (p *Parser) bareName(st Stmt, toks []token) *extension.BareName {
+func (p *Parser) bareName(st Stmt, toks []token) *BareName {
 	for i := 1; i < len(toks); i++ {
 		t := &toks[i]
 		if t.kind == kWord && isPrintedName(t.text) && slices.Contains(lookedUp(st), t.text) {
 			isQuoted := func(other token) bool { return other.kind == kQuoted && other.text == t.text }
 			if !slices.ContainsFunc(toks, isQuoted) { // in LEAD "n1" ON n1, t is the node
-				return &extension.BareName{Word: t.text, IsTyped: p.Typed}
+				return &BareName{Word: t.text, IsTyped: p.Typed}
 			}
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/parse"
+	"conclave/sql/sqlerr"
 )
 
 // Each of these is one statement, with a space between any two tokens.

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"conclave/internal/protocol/timestamp"
+	"conclave/engine/protocol/timestamp"
 )
 
 type (

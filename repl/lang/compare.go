@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // Compare is COMPARE file [UNDER name ...].
@@ -57,3 +57,7 @@ func (c *cursor) compareConfig(a *arg) string {
 	c.resolveSynonym(UnderNames())
 	return c.enum(a.description, UnderNames())
 }
+
+// NumDefaultConfigs is the number of names at the start of UnderNames that COMPARE uses by
+// default: three commit protocols and "replicated".
+const NumDefaultConfigs = 4

@@ -3,9 +3,9 @@ package lang
 import (
 	"strings"
 
-	"conclave/internal/sql/params"
-	"conclave/internal/sql/parse"
-	"conclave/internal/text/lazy"
+	"conclave/sql/params"
+	"conclave/sql/parse"
+	"conclave/util/text/lazy"
 )
 
 // This file decides whether a line continues the statement before it. The SQL parser is the judge:

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/sql/parse"
-	"conclave/internal/testutil/testsize"
+	"conclave/sql/parse"
+	"conclave/util/testutil/testsize"
 )
 
 // describeFile returns the statements of a script in canonical form, or else its errors.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/phrase"
-	"conclave/internal/text/synonym"
-	"conclave/repl/internal/trait"
+	"conclave/repl/lang/trait"
+	"conclave/util/text/phrase"
+	"conclave/util/text/synonym"
 )
 
 // This file guesses the statement that was meant by one that does not parse. A guess is offered only

@@ -9,11 +9,11 @@ import (
 	"strings"
 	"time"
 
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/lazy"
-	"conclave/internal/text/phrase"
-	"conclave/internal/text/synonym"
+	"conclave/engine/crashpoint"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/lazy"
+	"conclave/util/text/phrase"
+	"conclave/util/text/synonym"
 )
 
 // cursor walks the tokens of one statement. Its error is sticky: after the first one every method

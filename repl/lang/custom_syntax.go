@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/phrase"
-	"conclave/internal/text/synonym"
+	"conclave/util/text/phrase"
+	"conclave/util/text/synonym"
 )
 
 // This file parses and formats statements that implement customSyntax: BEGIN, whose options keep

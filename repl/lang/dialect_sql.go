@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/sqlerr"
 )
 
 // This file translates BEGIN and SET from PostgreSQL and MySQL syntax.

@@ -3,7 +3,7 @@ package lang
 import (
 	"fmt"
 
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 )
 
 // The error codes that parsing can produce.

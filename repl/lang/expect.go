@@ -4,8 +4,8 @@ import (
 	"math"
 	"strings"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/kvtext"
+	"conclave/engine/errcode"
+	"conclave/util/text/kvtext"
 )
 
 // read parses the alternatives of EXPECT. With write and limits it implements customSyntax.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 func TestParseFile(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/sql/parse"
-	"conclave/internal/text/kvtext"
+	"conclave/sql/parse"
+	"conclave/util/text/kvtext"
 )
 
 // Canonical returns the canonical text of a statement: upper-case keywords, only the options that

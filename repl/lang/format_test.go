@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	_ "conclave/engine/enginetest/steady"
-	"conclave/internal/sql/parse"
-	"conclave/internal/text/kvtext"
+	"conclave/sql/parse"
+	"conclave/util/text/kvtext"
 )
 
 var canonicalCases = []struct{ line, want string }{

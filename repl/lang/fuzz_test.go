@@ -5,8 +5,8 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"conclave/internal/testutil/fuzzseed"
-	"conclave/internal/text/kvtext"
+	"conclave/util/testutil/fuzzseed"
+	"conclave/util/text/kvtext"
 )
 
 // FuzzParseLine checks that the parser never panics, that each error is safe to print and

@@ -3,7 +3,7 @@ package lang
 import (
 	"strings"
 
-	"conclave/internal/text/synonym"
+	"conclave/util/text/synonym"
 )
 
 // Term is a glossary entry: a technical term, its definition, and the lesson that demonstrates it.

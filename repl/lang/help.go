@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/protocol/anomaly"
-	"conclave/internal/text/phrase"
+	"conclave/engine/crashpoint"
+	"conclave/engine/protocol/anomaly"
+	"conclave/util/text/phrase"
 )
 
 // helpWidth is the maximum line width of help text. It fits a dashboard overlay on an 80-column

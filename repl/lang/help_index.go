@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/synonym"
 	"conclave/scripts"
+	"conclave/util/text/synonym"
 )
 
 // tasks groups the statements for HELP INDEX.

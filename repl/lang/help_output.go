@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // outputPage is a HELP page that lists one kind of output value: a fixed word or phrase that the

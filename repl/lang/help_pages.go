@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"conclave/internal/protocol/anomaly"
-	"conclave/internal/text/phrase"
+	"conclave/engine/protocol/anomaly"
+	"conclave/util/text/phrase"
 )
 
 // page is a HELP topic that is not a statement or a term.

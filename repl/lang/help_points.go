@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/internal/engineapi/crashpoint"
+	"conclave/engine/crashpoint"
 )
 
 // pointExceptions says where the table of crash points does not hold under other settings.

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"unicode"
 
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // This file searches the text of HELP, for words that are not the title of a topic.

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"testing"
 
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // typeHelp parses HELP word as a user would type it, and returns the topic and its text.

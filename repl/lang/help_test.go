@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/protocol/anomaly"
-	"conclave/internal/text/phrase"
+	"conclave/engine/crashpoint"
+	"conclave/engine/protocol/anomaly"
+	"conclave/util/text/phrase"
 )
 
 var update = flag.Bool("update", false, "regenerate the tables of docs/reference/statements.md")

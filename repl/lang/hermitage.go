@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/lazy"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/lazy"
 )
 
 // Published isolation tests, such as Hermitage, name the session in a trailing comment:

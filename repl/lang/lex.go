@@ -7,8 +7,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"conclave/internal/sql/parse"
-	"conclave/internal/text/kvtext"
+	"conclave/sql/parse"
+	"conclave/util/text/kvtext"
 )
 
 // kind is the type of a token.

@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"time"
 
-	"conclave/internal/text/kvtext"
+	"conclave/util/text/kvtext"
 )
 
 // Limits of the language.

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/lazy"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/warning"
+	"conclave/repl/lang/trait"
+	"conclave/repl/lang/warning"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/lazy"
 )
 
 // This file handles input that only looks like the language: no-break spaces, curly quotes,

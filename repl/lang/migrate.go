@@ -3,7 +3,7 @@ package lang
 import (
 	"strings"
 
-	"conclave/internal/text/lazy"
+	"conclave/util/text/lazy"
 )
 
 // saveHeader matches the comment with which SAVE begins a script, in the wording of each version.

@@ -3,11 +3,11 @@ package lang
 import (
 	"strings"
 
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/protocol"
-	"conclave/internal/protocol/anomaly"
-	"conclave/internal/protocol/timestamp"
+	"conclave/engine/crashpoint"
+	"conclave/engine/errcode"
+	"conclave/engine/protocol"
+	"conclave/engine/protocol/anomaly"
+	"conclave/engine/protocol/timestamp"
 )
 
 // Timers returns the names of the settings that STEP accepts as timers.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"conclave/internal/schedule/notation"
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/textfile"
+	"conclave/repl/lang/notation"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/textfile"
 )
 
 // MaxLine is the maximum length of a line in bytes, without its newline.

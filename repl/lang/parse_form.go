@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/parse"
+	"conclave/sql/sqlerr"
 )
 
 // This file parses a statement by walking its form, the syntax in its row of the statement table,

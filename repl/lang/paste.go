@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"conclave/internal/sql/parse"
+	"conclave/sql/parse"
 )
 
 // InOneLine formats statements as a single line.

@@ -1,8 +1,8 @@
 package lang
 
 import (
-	"conclave/internal/schedule/notation"
-	"conclave/internal/sessionapi/play"
+	"conclave/repl/lang/notation"
+	"conclave/repl/lang/play"
 )
 
 // playSyntax implements customSyntax and limitChecker for play.Stmt, which is not part of this

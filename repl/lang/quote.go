@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/phrase"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/phrase"
 )
 
 // Quote returns s in a form that parses back as s in the conclave dialect: bare if possible, otherwise in

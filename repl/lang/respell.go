@@ -7,9 +7,9 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/trait"
+	"conclave/repl/lang/trait"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/phrase"
 )
 
 // This file corrects the source text of a statement that does not parse, for the mistakes that change

@@ -104,3 +104,8 @@ func (s When) limits(l *limits) {
 	l.prefix(s.Prefix)
 	l.writes(s.Do, s.Else)
 }
+
+// StepSaga is STEP SAGA name.
+type StepSaga struct {
+	Name string `is:"saga"`
+}

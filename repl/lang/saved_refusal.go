@@ -4,18 +4,17 @@ import (
 	"cmp"
 	"strings"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/lazy"
-	"conclave/repl/internal/extension"
+	"conclave/engine/errcode"
+	"conclave/util/text/lazy"
 )
 
 // A session must know that a saved run records a refusal before it runs the statement, so the
 // parser copies the error code from the expectation to the statement.
 
-type refusalField = extension.RefusalField
+type refusalField = RefusalField
 
-func (st *Statement) setRefusal(r *extension.Refusal) {
-	st.refusalField = extension.WithRefusal(st.refusalField, r)
+func (st *Statement) setRefusal(r *Refusal) {
+	st.refusalField = WithRefusal(st.refusalField, r)
 }
 
 // uncommentedRefusal matches the refusal that was saved with the code TYPE before SAVE wrote
@@ -28,7 +27,7 @@ type refusalMarker struct {
 	current string // the session of the latest USE
 	// waiting has, by session, the Refusal of a SQL statement that waits. SAVE writes its final
 	// result as an EXPECT on a later line, which completes or clears the Refusal.
-	waiting map[string]*extension.Refusal
+	waiting map[string]*Refusal
 }
 
 // markLine takes the statements of the next line.
@@ -44,16 +43,16 @@ func (m *refusalMarker) markLine(stmts []Statement, line string) {
 		case expected == nil:
 		case !st.Arrow:
 			if refusal := m.waiting[session]; refusal != nil {
-				*refusal = extension.Refusal{Code: code, IsAfterWait: code != ""}
+				*refusal = Refusal{Code: code, IsAfterWait: code != ""}
 				delete(m.waiting, session)
 			}
 		case code != "":
-			stmts[i-1].setRefusal(&extension.Refusal{Code: code})
+			stmts[i-1].setRefusal(&Refusal{Code: code})
 		case expected == Expectation(WordWaiting) && TreeOf(stmts[i-1].Node) != nil:
 			if m.waiting == nil {
-				m.waiting = map[string]*extension.Refusal{}
+				m.waiting = map[string]*Refusal{}
 			}
-			m.waiting[session] = &extension.Refusal{IsAfterWait: true}
+			m.waiting[session] = &Refusal{IsAfterWait: true}
 			stmts[i-1].setRefusal(m.waiting[session])
 		}
 	}
@@ -65,9 +64,9 @@ func refusalCode(expected Expectation, line string) string {
 	if !isError {
 		return ""
 	}
-	hasComment := strings.HasSuffix(strings.TrimSpace(line), extension.RefusalComment)
+	hasComment := strings.HasSuffix(strings.TrimSpace(line), RefusalComment)
 	isRefusedType := string(code) == errcode.Type && (hasComment || uncommentedRefusal().MatchString(line))
-	if isRefusedType || extension.IsRefusalCode(string(code)) {
+	if isRefusedType || IsRefusalCode(string(code)) {
 		return string(code)
 	}
 	return ""

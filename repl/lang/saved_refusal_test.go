@@ -1,14 +1,10 @@
 package lang
 
-import (
-	"testing"
-
-	"conclave/repl/internal/extension"
-)
+import "testing"
 
 func TestSavedRefusalOfFirstStatement(t *testing.T) {
 	const header = "# A saved conclave run: each statement with its result.\n"
-	for script, want := range map[string]extension.Refusal{
+	for script, want := range map[string]Refusal{
 		"SELECT 1 => ERROR SYNTAX":                    {Code: "SYNTAX"},
 		"SELECT 1 => WAITING":                         {IsAfterWait: true},
 		"SELECT 1 => WAITING\nb: EXPECT ERROR SYNTAX": {IsAfterWait: true},
@@ -18,7 +14,7 @@ func TestSavedRefusalOfFirstStatement(t *testing.T) {
 		"GET a => WAITING\nEXPECT ERROR UNSUPPORTED":  {},
 	} {
 		stmts, errs := ParseFile("-", []byte(header+script))
-		if got := extension.RefusalOf(stmts[0]); len(errs) > 0 || got != want {
+		if got := RefusalOf(stmts[0]); len(errs) > 0 || got != want {
 			t.Errorf("%s: got %+v, want %+v; %v", script, got, want, errs)
 		}
 	}

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"conclave/internal/schedule/notation"
-	"conclave/internal/sessionapi/play"
-	"conclave/internal/text/lazy"
+	"conclave/repl/lang/notation"
+	"conclave/repl/lang/play"
+	"conclave/util/text/lazy"
 )
 
 // Schedule is SCHEDULE steps [TO file]. It has at least one step, and no step follows the commit or

@@ -1,6 +1,6 @@
 package lang
 
-import "conclave/internal/sessionapi/play"
+import "conclave/repl/lang/play"
 
 // beginStep is a step such as b1. It decides a transaction's snapshot and age when the schedule is run,
 // but affects no property of the schedule.

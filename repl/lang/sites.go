@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/protocol"
-	"conclave/internal/text/kvtext"
+	"conclave/engine/protocol"
+	"conclave/util/text/kvtext"
 )
 
 // Sites is the argument of CLUSTER SITES: the items of n2, those of n3, and so on.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"conclave/internal/sql/parse"
+	"conclave/sql/parse"
 )
 
 // The lexer treats a whole SQL statement as one token, which package syntax parses. Only SQL

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/engineapi/operation"
-	"conclave/repl/internal/trait"
+	"conclave/engine/operation"
+	"conclave/repl/lang/trait"
 )
 
 // Row is an entry of the statement table. It describes everything about a statement except its

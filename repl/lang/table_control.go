@@ -1,9 +1,8 @@
 package lang
 
 import (
-	"conclave/internal/sessionapi/play"
-	"conclave/repl/internal/extension"
-	"conclave/repl/internal/trait"
+	"conclave/repl/lang/play"
+	"conclave/repl/lang/trait"
 )
 
 // timeRows are the statements that control virtual time and the order of events.
@@ -29,7 +28,7 @@ var timeRows = []Row{
 			"and between the messages of a decision. It needs AUTO OFF. The dashboard plays a " +
 			"statement in such steps.",
 		Example: "AUTO OFF; PUT bob 10; STEP POINT; WAL n1"},
-	{Form: "STEP SAGA name", Stmt: extension.StepSaga{}, Does: trait.OrdersEvents,
+	{Form: "STEP SAGA name", Stmt: StepSaga{}, Does: trait.OrdersEvents,
 		Text: "Moves the deadline of a saga with a TIMEOUT to the present, so that its expiry can " +
 			"begin between any two events. EXPLORE uses it.",
 		Example: "SAGA trip TIMEOUT 30s; STEP SAGA trip; SAGAS => expiry=expired"},
@@ -333,13 +332,13 @@ var clusterRows = []Row{
 			"on a fresh three-node cluster, which you can keep using afterwards. The name of a .kv file " +
 			"runs that file as a lesson. The name of a course, or all, lists the lessons' titles.",
 		Example: "LESSON transfer"},
-	{Form: "EXERCISE", Stmt: extension.ExerciseList{}, Does: Inspects | Unsaved,
+	{Form: "EXERCISE", Stmt: ExerciseList{}, Does: Inspects | Unsaved,
 		Text:    "Lists the exercises.",
 		Example: "EXERCISE"},
-	{Form: "EXERCISE OFF", Stmt: extension.ExerciseOff{}, Does: trait.External | Unsaved,
+	{Form: "EXERCISE OFF", Stmt: ExerciseOff{}, Does: trait.External | Unsaved,
 		Text:    "Leaves the exercise, so that RESET, CLUSTER and LESSON work again.",
 		Example: "EXERCISE transfer; EXERCISE OFF; RESET"},
-	{Form: "EXERCISE name", Stmt: extension.Exercise{},
+	{Form: "EXERCISE name", Stmt: Exercise{},
 		Does: trait.ReplacesCluster | trait.External | Unsaved,
 		Text: "Starts an exercise, selected by name or number, on a fresh cluster, and shows its " +
 			"task. SCORE then shows your points, and SAVE writes the file to hand in. To continue " +

@@ -1,6 +1,6 @@
 package lang
 
-import "conclave/repl/internal/trait"
+import "conclave/repl/lang/trait"
 
 // dataRows are the statements for data and transactions.
 var dataRows = []Row{

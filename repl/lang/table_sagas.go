@@ -1,6 +1,6 @@
 package lang
 
-import "conclave/repl/internal/trait"
+import "conclave/repl/lang/trait"
 
 var sagaRows = []Row{
 	{Form: "SAGA name [TIMEOUT duration]", Stmt: Saga{}, Does: Ends | Steps | Portable,

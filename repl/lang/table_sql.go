@@ -1,6 +1,6 @@
 package lang
 
-import "conclave/internal/sql/parse"
+import "conclave/sql/parse"
 
 // SQL is a statement in SQL, with its syntax tree.
 type SQL struct{ Tree *parse.Statement }

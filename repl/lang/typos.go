@@ -6,20 +6,19 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"conclave/internal/engineapi/operation"
-	"conclave/internal/sql/parse"
-	"conclave/internal/text/kvtext"
-	"conclave/repl/internal/extension"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/warning"
+	"conclave/engine/operation"
+	"conclave/repl/lang/trait"
+	"conclave/repl/lang/warning"
+	"conclave/sql/parse"
+	"conclave/util/text/kvtext"
 )
 
 // This file passes the words of a valid statement to the rules of package warning, and spells out the
 // statement that was meant.
 
-type spellingField = extension.SpellingField
+type spellingField = SpellingField
 
-func (s *Statement) written() *extension.Spelling { return extension.SpellingIn(&s.spellingField) }
+func (s *Statement) written() *Spelling { return SpellingIn(&s.spellingField) }
 
 func (s *Statement) setTypo(typo warning.Warning) {
 	s.written().Typo = &typo

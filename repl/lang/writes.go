@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/lazy"
+	"conclave/util/text/lazy"
 )
 
 // Writes is a list of statements that each write one key, such as Put and Incr, and that run as one

@@ -10,7 +10,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/repl/internal/retry"
+	"conclave/repl/retry"
 )
 
 const (

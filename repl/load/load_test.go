@@ -10,8 +10,8 @@ import (
 
 	"conclave/engine"
 	_ "conclave/engine/enginetest/steady" // makes garbage collection less frequent
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/util/text/phrase"
 )
 
 const ms = time.Millisecond

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // A run is measured in time slices, one for each column of the chart. An interval is three slices.

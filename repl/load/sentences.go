@@ -5,8 +5,8 @@ import (
 	"math"
 	"strings"
 
-	"conclave/internal/text/linear"
-	"conclave/internal/text/phrase"
+	"conclave/util/text/linear"
+	"conclave/util/text/phrase"
 )
 
 func init() { linear.OfLoad = func(r any) string { return r.(*Report).sentences() } }

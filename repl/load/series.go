@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"conclave/internal/draw/cells"
-	"conclave/internal/text/phrase"
+	"conclave/util/draw/cells"
+	"conclave/util/text/phrase"
 )
 
 // series is the data of one panel of a chart, in text or SVG.

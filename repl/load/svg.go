@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/draw/cells"
-	"conclave/internal/draw/svg"
-	"conclave/internal/text/phrase"
+	"conclave/util/draw/cells"
+	"conclave/util/draw/svg"
+	"conclave/util/text/phrase"
 )
 
 // Dimensions of the chart, in pixels.

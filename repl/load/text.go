@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/draw/cells"
-	"conclave/internal/text/phrase"
+	"conclave/util/draw/cells"
+	"conclave/util/text/phrase"
 )
 
 // margin is the width of the y axis, and overhang the space that the last time label needs on the

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/autocommit"
+	"conclave/engine/operation"
 	"conclave/repl/lang"
 )
 
@@ -33,10 +33,10 @@ const (
 )
 
 // MaxAttempts is how many times an autocommit statement is attempted while IsConflict holds.
-const MaxAttempts = autocommit.MaxAttempts
+const MaxAttempts = operation.MaxAutocommitAttempts
 
 // IsConflict reports whether err is a conflict or a deadlock with another transaction.
-func IsConflict(err error) bool { return autocommit.IsRetryable(err) }
+func IsConflict(err error) bool { return operation.IsRetryable(err) }
 
 // Unknown reports whether err leaves open that the transaction committed.
 func Unknown(err error) bool { return errors.Is(err, engine.ErrOutcomeUnknown) }

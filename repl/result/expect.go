@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"conclave/engine/view"
-	"conclave/internal/text/phrase"
-	"conclave/repl/explain"
+	"conclave/repl/diagnosis"
 	"conclave/repl/lang"
+	"conclave/util/text/phrase"
 )
 
 // A script states the result that it expects with "EXPECT ..." or "stmt => ...". This file matches
@@ -127,7 +127,7 @@ func describeResult(r *Result) string {
 	case r.Error != nil:
 		return fmt.Sprintf("returned %s: %s", r.Error.Code, r.Error.Message)
 	case r.Status == Waiting:
-		return "is waiting " + explain.Wait(*r.WaitsFor) + "."
+		return "is waiting " + diagnosis.Wait(*r.WaitsFor) + "."
 	case r.HasValue && r.Value.Null:
 		return "found no value (NIL)."
 	case r.HasValue:

@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"strings"
 
-	"conclave/internal/protocol/timestamp"
-	"conclave/internal/text/phrase"
+	"conclave/engine/protocol/timestamp"
 	"conclave/repl/lang"
+	"conclave/util/text/phrase"
 )
 
 // column returns the index of the named column, or -1. An exact match takes precedence over one

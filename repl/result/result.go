@@ -6,18 +6,18 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/protocol/repair"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/text/linear"
-	"conclave/repl/internal/extension"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/warning"
+	"conclave/explain/txnname"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
+	"conclave/repl/lang/warning"
 	"conclave/repl/load"
 	"conclave/repl/schedule"
 	"conclave/repl/sheet"
-	"conclave/repl/sql"
+	"conclave/sql/exec"
+	"conclave/sql/importer"
+	"conclave/util/text/linear"
 )
 
 // Result is the result of one statement. A statement that has to wait produces two: one with status
@@ -58,7 +58,7 @@ type Result struct {
 	GivenLocks        []schedule.Verdict // SCHEDULE: the verdicts on its own locks, if it has any
 	Anomalies         []Anomaly          // nil is omitted; empty is printed as []
 	Imported          *sheet.Table       // IMPORT
-	ImportedInto      *sql.File          // IMPORT INTO
+	ImportedInto      *importer.File     // IMPORT INTO
 	Error             *Error
 	Warnings          []Warning
 	Time              time.Duration // virtual time since the cluster started
@@ -73,7 +73,7 @@ type Result struct {
 	HasAuto bool              // an autocommit statement succeeded
 	Auto    engine.CommitInfo // the commit of its transaction
 	Subject string            // the transaction that STATUS, DIAGRAM or WHY describes, such as "T4"
-	Became  *sql.Became       // the key operations that a SQL statement was translated to; else nil
+	Became  *exec.Became      // the key operations that a SQL statement was translated to; else nil
 	Cost    Cost              // the cost of a commit, including autocommit; zero if unknown
 	// Told is the summary: the sentences that say what the statement did. The first is printed next
 	// to the status, and the rest below.
@@ -148,12 +148,9 @@ type Anomaly struct {
 	CommonName   string // "stale read", "causal reverse" or "lost update" if Cycle does not show it, or ""
 	TextbookName string // the one name that a textbook gives it; if it is "", Name alone determines that
 
-	//lint:ignore U1000 Package extension reaches it through its method.
-	sourceField
+	// Source is the anomaly as the engine has found it, with the edges that Cycle and Words describe.
+	Source engine.Anomaly
 }
-
-// sourceField holds the anomaly as the engine has found it, with the edges that Cycle and Words describe.
-type sourceField = extension.SourceField
 
 // Begun describes the transaction that a BEGIN started.
 type Begun struct {
@@ -185,7 +182,7 @@ type Error struct {
 	Constraint, Table, Column, Detail string // what a violated constraint concerns
 
 	//lint:ignore U1000 Package repair reaches it through the interface Carrier.
-	diagnosis
+	repairs
 	//lint:ignore U1000 Package txnname reaches it through the interface Holder.
 	mentions
 }
@@ -193,8 +190,8 @@ type Error struct {
 // mentions holds the sentences that mention transactions: those of a message, or those of Told and Notes.
 type mentions = txnname.Mentions
 
-// diagnosis holds the faults and repairs with which the advice begins.
-type diagnosis = repair.Attachment
+// repairs holds the faults and repairs with which the advice begins.
+type repairs = repair.Attachment
 
 // Error returns the code and the message.
 func (e *Error) Error() string { return e.Code + ": " + e.Message }

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"conclave/internal/sessionapi/walrows"
 	"conclave/repl/lang"
+	"conclave/repl/result/walrows"
 )
 
 // Table holds the rows of an inspection statement or SELECT. As text its columns are aligned,

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/testutil/testsize"
 )
 
 // competition is a run in which three clients compete for the saga d. Each step increments a key of

@@ -10,10 +10,10 @@ import (
 	"testing"
 
 	_ "conclave/engine/enginetest/steady"
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/saga"
 	"conclave/repl/session"
+	"conclave/util/testutil/testsize"
 )
 
 // run wraps sessions so that a failed EXPECT fails the test.

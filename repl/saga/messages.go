@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/protocol/repair"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/util/text/phrase"
 )
 
 // ErrStuck reports that a saga cannot be compensated.

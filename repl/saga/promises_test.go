@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/testutil/testsize"
 )
 
 // data has the committed value of each key.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/util/text/phrase"
 )
 
 // State is the state of a saga.

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/saga"
 	"conclave/repl/session"
+	"conclave/util/testutil/testsize"
 )
 
 // countedStep returns a DO whose keys count how often it has committed, and how often it was compensated.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/util/text/phrase"
 )
 
 // A verdict depends on an assumed commit if the transaction could end later, or abort, and so

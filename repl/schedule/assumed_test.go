@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
+	"conclave/util/testutil/testsize"
 )
 
 func TestAssumedCommitsAreNamed(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/sessionapi/play"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 )
 
 // This file judges the lock and unlock steps that a schedule gives. A commit or an abort releases the locks

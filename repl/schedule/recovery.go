@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/util/text/phrase"
 )
 
 // The four properties in this file also consider aborted transactions. An abort undoes the

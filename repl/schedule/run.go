@@ -3,9 +3,8 @@ package schedule
 import (
 	"strings"
 
-	"conclave/internal/sessionapi/play"
-	"conclave/repl/internal/playstep"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 )
 
 // Cluster runs the steps. It must be empty, and have one session per transaction.
@@ -79,7 +78,7 @@ func (r *runner) runNext() bool {
 		r.Say(session, lang.Begin{})
 	}
 	r.txns[session] = next.Txn
-	for _, a := range r.Say(session, playstep.Statement(next.Step)) {
+	for _, a := range r.Say(session, lang.StatementOfStep(next.Step)) {
 		txn := r.txns[a.Session]
 		if r.waits[txn] {
 			a.Text = "resumed: " + a.Text
@@ -94,6 +93,6 @@ func (r *runner) runNext() bool {
 }
 
 func (r *runner) addRow(step play.Step, answer string) {
-	text := step.Session() + ": " + lang.Canonical(playstep.Statement(step))
+	text := step.Session() + ": " + lang.Canonical(lang.StatementOfStep(step))
 	r.rows = append(r.rows, []string{step.String(), text, answer})
 }

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/util/text/phrase"
 )
 
 // Schedule is a schedule to classify. The Kind of a step is 'r' (read), 'w' (write), 'c' (commit) or 'a' (abort).

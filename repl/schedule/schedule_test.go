@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/draw/cells"
-	"conclave/internal/draw/svg"
 	"conclave/repl/lang"
+	"conclave/util/draw/cells"
+	"conclave/util/draw/svg"
 )
 
 func mustParse(t *testing.T, text string) *Schedule {

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/draw/cells"
-	"conclave/internal/draw/svg"
-	"conclave/internal/text/phrase"
+	"conclave/util/draw/cells"
+	"conclave/util/draw/svg"
+	"conclave/util/text/phrase"
 )
 
 // Dimensions in pixels. Points are represented as complex numbers.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 const (

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
+	"conclave/util/testutil/testsize"
 )
 
 const numTxns, numItems = 4, 3

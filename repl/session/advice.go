@@ -4,16 +4,16 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/protocol/repair"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/sql/conn"
-	"conclave/internal/text/phrase"
+	"conclave/explain/txnname"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/sql/conn"
+	"conclave/util/text/phrase"
 )
 
 // addAdvice tells the user what to do about a transaction's error; Error.Advise appends the advice

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"time"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/phrase"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/background"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
+	"conclave/util/text/phrase"
 )
 
 // Timed is a statement scheduled by AFTER.

@@ -3,11 +3,9 @@ package session
 import (
 	"errors"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/repl/internal/compareconfig"
-	"conclave/repl/internal/unexplorable"
+	"conclave/engine/errcode"
+	"conclave/repl/course/lesson"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
@@ -66,12 +64,12 @@ func (an analyzer) explore(call *stmt.Call, st lang.Explore) *Error {
 // refuseClocks returns an error if EXPLORE cannot model a setting of the session or the script.
 func (an analyzer) refuseClocks(file string, script []lang.Statement) *Error {
 	for _, st := range settings.Diff(settings.Default(), an.settings) {
-		if why := unexplorable.Reason(st.Node); why != "" {
+		if why := lang.WhyUnexplorable(st.Node); why != "" {
 			return errs.New(CodeUnsupported, "%s.", why)
 		}
 	}
 	for _, st := range script {
-		if why := unexplorable.Reason(st.Node); why != "" {
+		if why := lang.WhyUnexplorable(st.Node); why != "" {
 			return errs.New(CodeUnsupported, "%s:%d: %s.", file, st.Pos.Line, why)
 		}
 	}
@@ -126,6 +124,6 @@ func (an analyzer) compare(call *stmt.Call, st lang.Compare) *Error {
 		return interruptedFile(path)
 	}
 	call.Result.Rows, call.Result.Text = rows, text
-	an.warnOfUnused(call, Script{path, stmts}, compareconfig.Names(st.Under, stmts))
+	an.warnOfUnused(call, Script{path, stmts}, lang.CompareConfigs(st.Under, stmts))
 	return nil
 }

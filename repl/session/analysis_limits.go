@@ -4,12 +4,10 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/course/syllabus"
-	"conclave/internal/verdict"
-	"conclave/repl/internal/compareconfig"
-	"conclave/repl/internal/implied"
-	"conclave/repl/internal/warning"
+	"conclave/explain/verdict"
+	"conclave/repl/course/syllabus"
 	"conclave/repl/lang"
+	"conclave/repl/lang/warning"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
 )
@@ -50,7 +48,7 @@ func (an analyzer) warnOfUnused(call *stmt.Call, script Script, configurations [
 	own := scriptSettings{readFile: an.config.ReadFile, sets: map[string]bool{}, visited: map[string]bool{}}
 	own.add(script, 0)
 	for _, name := range configurations {
-		setting, _ := compareconfig.Setting(name)
+		setting, _ := lang.SettingOfConfig(name)
 		own.sets[setting] = true
 	}
 	unused := append(an.unusedCluster(&own), an.unusedSets(&own)...)
@@ -72,7 +70,7 @@ func (an analyzer) unusedSets(own *scriptSettings) (unused []string) {
 
 	// A setting that implies others comes first, so that the values that it implies are not listed.
 	var changes []lang.Statement
-	for _, name := range implied.Sources() {
+	for _, name := range lang.ImplyingNames() {
 		if value := chosen.Value(name); value != initial.Value(name) {
 			change := settings.Statement(name, value)
 			changes = append(changes, change...)
@@ -94,7 +92,7 @@ func (an analyzer) unusedCluster(own *scriptSettings) []string {
 	}
 	initial, chosen := an.config.defaultTopology(), an.topology
 	st := layoutChange(initial, chosen)
-	if replicas := max(chosen.Replicas, 1); replicas != max(initial.Replicas, 1) && !own.sets[compareconfig.Replicas] {
+	if replicas := max(chosen.Replicas, 1); replicas != max(initial.Replicas, 1) && !own.sets[lang.ReplicasSetting] {
 		st.HasReplicas, st.Replicas = true, lang.N(int64(replicas))
 	}
 	if chosen.Seed != initial.Seed {
@@ -150,7 +148,7 @@ func (own *scriptSettings) add(script Script, depth int) {
 		case lang.Quit:
 			return
 		case lang.Set:
-			for _, name := range implied.Assigned(st) {
+			for _, name := range lang.AssignedNames(st) {
 				own.sets[name] = true
 			}
 		case lang.Latency:

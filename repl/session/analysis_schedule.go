@@ -8,18 +8,18 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
+	"conclave/engine/protocol/anomaly"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/anomalyname"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/protocol/anomaly"
-	"conclave/internal/sessionapi/play"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 	"conclave/repl/schedule"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/inspect"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/osfile/userfile"
 )
 
 // schedule classifies a textbook schedule, and runs it on a scratch cluster.
@@ -146,7 +146,7 @@ func (sr scheduleRunner) Check(st lang.Check) string {
 		if arrows == nil { // an anomaly of one transaction
 			arrows = []string{sr.s.Owner(a.Txns[0])}
 		}
-		kind := cmp.Or(anomalyname.Of(&a), anomaly.Lookup(a.Name).Definition)
+		kind := cmp.Or(verdict.AnomalyName(&a), anomaly.Lookup(a.Name).Definition)
 		found = append(found, fmt.Sprintf("%s (%s): %s", a.Name, kind, strings.Join(arrows, ", ")))
 	}
 	if found == nil {

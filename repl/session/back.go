@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"maps"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/phrase"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/settings"
+	"conclave/util/text/phrase"
 )
 
 // The journal is the list of the statements run so far. Runs are deterministic, so BACK undoes

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 )
 
 func TestBackIsLinear(t *testing.T) {

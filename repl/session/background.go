@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/repl/internal/service"
 	"conclave/repl/lang"
 	"conclave/repl/result"
-	"conclave/repl/service"
 	"conclave/repl/session/internal/background"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/stmt"

@@ -4,11 +4,10 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/repl/internal/extension"
-	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
@@ -34,8 +33,8 @@ type callState struct {
 	isSaved    bool            // it is in a script that SAVE wrote
 	silent     bool            // it has no result: another statement's failure halted it
 
-	refusal   extension.Refusal // what its saved run records
-	wouldWork bool              // it has succeeded in a trial, although its refusal is forced
+	refusal   lang.Refusal // what its saved run records
+	wouldWork bool         // it has succeeded in a trial, although its refusal is forced
 }
 
 // run executes one statement and emits its result, along with those of the blocked statements that
@@ -72,7 +71,7 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	if at.Line == 0 {
 		at.Line = st.Pos.Line
 	}
-	written := extension.SpellingOf(st)
+	written := lang.SpellingOf(st)
 	s.line.isFollowed = written.IsFollowed
 	if st.Txn != 0 {
 		st = c.checkTxnID(st)

@@ -5,16 +5,15 @@ import (
 	"hash/fnv"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/autocommit"
-	"conclave/internal/sql/advisory"
-	"conclave/internal/sql/catalog"
-	"conclave/internal/sql/conn"
-	sqlexec "conclave/internal/sql/exec"
-	"conclave/internal/sql/placement"
-	"conclave/repl/internal/retry"
+	"conclave/engine/operation"
 	"conclave/repl/once"
+	"conclave/repl/retry"
 	"conclave/repl/session/internal/errs"
-	"conclave/repl/sql"
+	"conclave/sql/advisory"
+	"conclave/sql/catalog"
+	"conclave/sql/conn"
+	sqlexec "conclave/sql/exec"
+	"conclave/sql/placement"
 )
 
 // program is a statement that consists of several operations, such as SQL, MSET or IMPORT. Its
@@ -37,7 +36,7 @@ type chain struct {
 	program  program // nil if the chain only ends the open transaction
 	loop     retry.Loop
 	txn      Txn
-	sqlTxn   *sql.Txn // the SQL layer's state for txn; its Own is true for autocommit
+	sqlTxn   *catalog.Txn // the SQL layer's state for txn; its Own is true for autocommit
 	router   conn.Router
 	ticket   Ticket // of the operation in flight
 	// placement splits and moves ranges before the loop starts. It is nil for most statements.
@@ -165,7 +164,7 @@ func (ch *chain) Begin() error {
 
 // Submit implements retry.Client. The operations of a program share one lock timeout.
 func (ch *chain) Submit(op engine.Op) {
-	var run *sql.Run
+	var run *sqlexec.Run
 	var holder *engine.Txn
 	isWorking := ch.loop.Stage == retry.Working
 	if q, isSQL := ch.program.(*query); isSQL && isWorking {
@@ -241,7 +240,7 @@ func (ch *chain) Retry(stage retry.Stage, err error) bool {
 		ch.sessions.catalog.End(ch.sqlTxn, catalog.OutcomeOf(err, &ch.loop.Commit, ch.prepares))
 	}
 	ch.loop.Err = ch.endEnlisted(err)
-	hasAttemptsLeft := ch.sqlTxn.Own && !ch.noRetry && ch.attempts < autocommit.MaxAttempts
+	hasAttemptsLeft := ch.sqlTxn.Own && !ch.noRetry && ch.attempts < operation.MaxAutocommitAttempts
 	return hasAttemptsLeft && once.IsConflict(err) && !ch.isPartlyCommitted()
 }
 
@@ -364,10 +363,10 @@ func (ch *chain) Cancel() error {
 	ch.stopped, ch.noRetry = false, true
 	switch {
 	case err == nil:
-		ch.sessions.catalog.End(ch.sqlTxn, sql.Aborted)
+		ch.sessions.catalog.End(ch.sqlTxn, catalog.Aborted)
 		_ = ch.endEnlisted(errCancelled) // the caller reports the rollback
 	case once.Unknown(err):
-		ch.sessions.catalog.End(ch.sqlTxn, sql.Undecided)
+		ch.sessions.catalog.End(ch.sqlTxn, catalog.Undecided)
 		err = ch.endEnlisted(err)
 	default: // the transaction is already decided, so the statement finishes normally
 		ch.Follow()

@@ -5,12 +5,12 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/sql/conn"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/repl/session/internal/admin"
 	"conclave/repl/session/internal/stmt"
+	"conclave/sql/conn"
+	"conclave/util/text/phrase"
 )
 
 // mainSession is the name of the initial session.

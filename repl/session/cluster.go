@@ -5,15 +5,14 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/implied"
-	"conclave/repl/internal/warning"
+	"conclave/engine/tooling"
 	"conclave/repl/lang"
+	"conclave/repl/lang/warning"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // origin records how the current cluster was created, for RESET and SAVE.
@@ -58,7 +57,7 @@ func (s *Sessions) engineOptions(topology settings.Topology) engine.Options {
 
 // useCluster makes cluster the store of the sessions.
 func (s *Sessions) useCluster(cluster *engine.Cluster, topology settings.Topology) {
-	if s.config.tuning != (hooktype.Tuning{}) {
+	if s.config.tuning != (tooling.Tuning{}) {
 		cluster.Tooling().Tune(s.config.tuning)
 	}
 	s.eventsOfEarlierClusters = s.eventsOfRun()
@@ -185,7 +184,7 @@ func handleSet(s *Sessions, call *callState, st lang.Set) *Error {
 	set := s.settings
 	set.Apply(st)
 	set.TrackChoice(st, call.isUsersChoice())
-	if s.catalog.Lockless && slices.Contains(implied.Names(st), "mode") {
+	if s.catalog.Lockless && slices.Contains(lang.ImpliedNames(st), "mode") {
 		set.Mode = lang.Optimistic // the postgres dialect's writers cannot wait there
 	}
 	if s.external != nil {

@@ -5,14 +5,14 @@ import (
 	"errors"
 	"io/fs"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/verdict"
+	"conclave/engine/errcode"
+	"conclave/engine/tooling"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/osfile/userfile"
 )
 
 // Policy decides what follows a failure: an error that no EXPECT matched, or an EXPECT that did not
@@ -88,7 +88,7 @@ type Config struct {
 	practice  *practice   // the latest start or end of an exercise, or nil
 	reviewSet setReviewer // nil except on a server
 	// tuning applies to each cluster. Only tests set it.
-	tuning hooktype.Tuning
+	tuning tooling.Tuning
 
 	keepsWholeHistory bool // see hooks.WithWholeHistory
 	passesErrors      bool // see hooks.WithPassedErrors

@@ -7,17 +7,15 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/course/syllabus"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/sql/catalog"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/extension"
+	"conclave/engine/errcode"
+	"conclave/repl/course/syllabus"
 	"conclave/repl/lang"
 	"conclave/repl/saga"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
-	"conclave/repl/sql"
+	"conclave/sql/catalog"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/phrase"
 )
 
 // This file has what differs when the cluster is kept in a data folder (Config.Dir; docs/reference/storage.md).
@@ -167,7 +165,7 @@ func (s *Sessions) recoverCaches() {
 			}
 		}
 	})
-	tables := len(s.catalog.Tables(new(sql.Txn)))
+	tables := len(s.catalog.Tables(new(catalog.Txn)))
 	s.cluster.EachPreparedWrite(s.catalog.RecoverPreparedWrite)
 	catalog.FinishRecovery(s.catalog, s.cluster.Tooling().PreparedDeletions())
 	s.jobs.LoadSagas(sagas)
@@ -240,7 +238,7 @@ func (d *dataDir) refusal(parsed lang.Stmt) *Error {
 			"clocks would start again below the stored versions.").Advise("It works without --data.")
 	case lang.Corrupt:
 		what = "CORRUPT would damage the data in"
-	case extension.Exercise:
+	case lang.Exercise:
 		what = "an exercise needs a cluster of its own, and would write to"
 	case lang.Lesson:
 		if syllabus.IsList(st.Name) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/rulefile"
+	"conclave/util/testutil/rulefile"
 )
 
 // The cases have the form of TestRules, and run on the folder "data". The line "<open> folder" or

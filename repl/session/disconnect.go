@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/trait"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // lease keeps the transaction of a disconnected client open until its keepalive expires.

@@ -2,7 +2,7 @@ package session
 
 import (
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"

@@ -55,7 +55,7 @@
 //
 // # Warnings
 //
-// A result may have warnings, whose rules are in package repl/internal/warning. warnings.go and
+// A result may have warnings, whose rules are in package repl/lang/warning. warnings.go and
 // missing_writes.go supply their facts, and fix.go formats their fixes. They never change a result; only a
 // paste stops for one (paste.go).
 //

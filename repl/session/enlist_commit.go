@@ -4,11 +4,11 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/retry"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/retry"
 	"conclave/repl/session/internal/errs"
+	"conclave/util/text/phrase"
 )
 
 // enlistedCommit is the program of a COMMIT with external participants. A chain runs its two writes

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"

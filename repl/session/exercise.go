@@ -1,10 +1,9 @@
 package session
 
 import (
-	"conclave/internal/course/exercise"
-	"conclave/internal/course/webpage"
-	"conclave/internal/engineapi/errcode"
-	"conclave/repl/internal/extension"
+	"conclave/engine/errcode"
+	"conclave/repl/course/exercise"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
@@ -76,7 +75,7 @@ func (s *Sessions) checkPractice(st lang.Stmt, entry int) *Error {
 		return nil
 	}
 	switch st.(type) {
-	case lang.Back, extension.Exercise, extension.ExerciseOff: // SAVE leaves out what these undo
+	case lang.Back, lang.Exercise, lang.ExerciseOff: // SAVE leaves out what these undo
 		return nil
 	}
 	if err := checkSandbox(st); err != nil {
@@ -98,13 +97,13 @@ func (s *Sessions) undoPoint(first int) (int, *Error) {
 	}
 }
 
-func handleExerciseList(_ *Sessions, call *callState, _ extension.ExerciseList) *Error {
+func handleExerciseList(_ *Sessions, call *callState, _ lang.ExerciseList) *Error {
 	call.Result.Text = exercise.Table() + "\nEXERCISE 1 starts the first. SCORE then shows your points."
 	return nil
 }
 
 // handleExercise runs the set-up of an exercise on a new cluster, like `conclave exercise --start`.
-func handleExercise(s *Sessions, call *callState, st extension.Exercise) *Error {
+func handleExercise(s *Sessions, call *callState, st lang.Exercise) *Error {
 	config := s.config
 	config.practice = nil
 	e := findExercise(st.Name, config)
@@ -170,7 +169,7 @@ func unknownExercise(name string) *Error {
 	return err.Advise("EXERCISE lists them.")
 }
 
-func handleExerciseOff(s *Sessions, call *callState, _ extension.ExerciseOff) *Error {
+func handleExerciseOff(s *Sessions, call *callState, _ lang.ExerciseOff) *Error {
 	if s.practiceAt(-1) == nil {
 		call.Tell("no exercise is open")
 		return nil

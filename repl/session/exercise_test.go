@@ -1,3 +1,3 @@
 package session_test
 
-import _ "conclave/repl/internal/grade" // it provides the exercises of the examples in HELP
+import _ "conclave/repl/grade" // it provides the exercises of the examples in HELP

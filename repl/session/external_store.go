@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/repl/internal/trait"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/repl/saga"
 	"conclave/repl/session/internal/background"
 	"conclave/repl/session/internal/errs"

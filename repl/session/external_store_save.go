@@ -3,7 +3,7 @@ package session
 import (
 	"slices"
 
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/testutil/rulefile"
-	"conclave/repl/sql"
+	"conclave/engine/errcode"
+	"conclave/sql/catalog"
+	"conclave/util/testutil/rulefile"
 )
 
 // fakeServer is an external store whose data is in a cluster that the sessions cannot see.
@@ -240,7 +240,7 @@ func TestResultsThatArriveBetweenStatementsAreSavedOrReported(t *testing.T) {
 func TestCatalogLearnsOutcomesFromEitherStore(t *testing.T) {
 	s := newAfter(t, "PUT a 1; VOTE n3 NO; MSET a 2 z 2; BEGIN; PUT b 1; PREPARE p")
 	for _, store := range []Store{s.store, &fakeServer{clusterStore: clusterStore{s.cluster}}} {
-		for txn, want := range map[uint64]sql.Outcome{1: sql.Committed, 2: sql.Aborted, 3: sql.Undecided} {
+		for txn, want := range map[uint64]catalog.Outcome{1: catalog.Committed, 2: catalog.Aborted, 3: catalog.Undecided} {
 			if got := (catalogStore{store}).Outcome(txn); got != want {
 				t.Errorf("%T: T%d has the outcome %v, want %v", store, txn, got, want)
 			}

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
 	"conclave/repl/lang"
 )
 

@@ -3,7 +3,7 @@ package session
 import (
 	"slices"
 
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 )
 
 // An error becomes a failure only when its session runs another statement, because until then an

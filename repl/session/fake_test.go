@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/settings"
+	"conclave/util/text/phrase"
 )
 
 // fakeStore is a scripted Store: each submitted operation follows the next plan. Time advances only

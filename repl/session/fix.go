@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
+	"conclave/repl/lang/warning"
+	"conclave/util/text/phrase"
 )
 
 // This file turns a fix into the line that a result shows. Such a line is right only if it is entered

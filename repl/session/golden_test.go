@@ -10,11 +10,11 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/engineapi/clustertest"
-	"conclave/repl/golden"
+	"conclave/engine/enginetest"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/journal"
+	"conclave/util/testutil/golden"
 )
 
 // TestScripts runs every script in testdata. Its EXPECTs must hold, and its transcript must match
@@ -75,7 +75,7 @@ func transcript(t *testing.T, path string, beforeEnd func(*testing.T, *Sessions)
 	}
 	// A range whose SPLIT record is lost stays unavailable, and its requests are resent for ever (W2).
 	if filepath.Base(path) != "split_lost_from_the_log_gets_no_reply.kv" {
-		clustertest.CheckEnd(t, s.cluster)
+		enginetest.CheckEnd(t, s.cluster)
 	}
 	return b.String()
 }

@@ -2,14 +2,14 @@ package session
 
 import (
 	"conclave/engine"
-	"conclave/internal/sql/schema"
-	"conclave/repl/explain"
+	"conclave/repl/diagnosis"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/background"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
-	"conclave/repl/sql"
+	"conclave/sql/catalog"
+	"conclave/sql/schema"
 )
 
 // host adapts Sessions to the callback interfaces of the cluster's alarm, package admin and package
@@ -42,9 +42,11 @@ func (h *host) Settle(ticket Ticket) bool      { return h.sessions().settle(tick
 func (h *host) RecordStop(completed bool) bool { return h.sessions().recordStop(completed) }
 func (h *host) SetAlarm()                      { h.sessions().setAlarm() }
 func (h *host) Settings() settings.Settings    { return h.sessions().effectiveSettings() }
-func (h *host) Explainer() *explain.World      { return h.sessions().explainer() }
+func (h *host) Explainer() *diagnosis.World    { return h.sessions().explainer() }
 
-func (h *host) TableOf(key string) *schema.Table { return h.sessions().tableOfKey(new(sql.Txn), key) }
+func (h *host) TableOf(key string) *schema.Table {
+	return h.sessions().tableOfKey(new(catalog.Txn), key)
+}
 
 func (h *host) Listen(ticket Ticket, l interface{ OnDone() }) {
 	if h.cluster != nil {

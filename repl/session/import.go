@@ -5,18 +5,18 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/text/csvfile"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/retry"
+	"conclave/explain/txnname"
 	"conclave/repl/lang"
+	"conclave/repl/retry"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/stmt"
 	"conclave/repl/sheet"
-	"conclave/repl/sql"
+	"conclave/sql/catalog"
+	"conclave/util/text/csvfile"
+	"conclave/util/text/phrase"
 )
 
 // handleImport writes the rows of a file, in the open transaction or in a new one.
@@ -43,7 +43,7 @@ func handleImport(s *Sessions, call *callState, st lang.Import) (err *Error) {
 func (s *Sessions) importPairs(call *callState, st lang.Import, table *sheet.Table) *Error {
 	sqlTxn := &call.client.conn.Txn
 	if call.client.Txn == nil {
-		sqlTxn = &sql.Txn{Own: true, Options: s.settings.TxnOptions()}
+		sqlTxn = &catalog.Txn{Own: true, Options: s.settings.TxnOptions()}
 		sqlTxn.Options.Pessimistic, sqlTxn.Options.Locking = false, false
 	}
 	call.Result.Imported = table
@@ -66,8 +66,8 @@ func (s *Sessions) importPairs(call *callState, st lang.Import, table *sheet.Tab
 // transaction. It calls Start for each attempt, and then Next until that returns no operation.
 type pairWriter struct {
 	pairs   []sheet.Pair
-	catalog *sql.Catalog
-	sqlTxn  *sql.Txn
+	catalog *catalog.Catalog
+	sqlTxn  *catalog.Txn
 	next    int
 	op      engine.Op
 }

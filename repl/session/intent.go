@@ -6,13 +6,13 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/operation"
-	sqlparse "conclave/internal/sql/parse"
-	"conclave/internal/text/synonym"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/warning"
+	"conclave/engine/operation"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
+	"conclave/repl/lang/warning"
 	"conclave/repl/session/internal/stmt"
+	sqlparse "conclave/sql/parse"
+	"conclave/util/text/synonym"
 )
 
 // This file says what a statement writes, or was meant to do if it did not parse.

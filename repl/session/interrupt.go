@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"sync/atomic"
 
-	"conclave/internal/osfile/signals"
 	"conclave/repl/session/internal/journal"
+	"conclave/util/osfile/signals"
 )
 
 // interruptState is the state of Interrupt, which accesses its atomic fields from another goroutine.

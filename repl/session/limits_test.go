@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/protocol"
-	"conclave/internal/testutil/testsize"
+	"conclave/engine/errcode"
+	"conclave/engine/protocol"
 	"conclave/repl/lang"
+	"conclave/util/testutil/testsize"
 )
 
 // readFrom returns a Config.ReadFile for the given files, which counts its calls in reads.

@@ -9,11 +9,8 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/protocol"
-	"conclave/internal/text/linear"
-	"conclave/internal/text/phrase"
+	"conclave/engine/errcode"
+	"conclave/engine/protocol"
 	"conclave/repl/lang"
 	"conclave/repl/load"
 	"conclave/repl/result"
@@ -21,6 +18,9 @@ import (
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/linear"
+	"conclave/util/text/phrase"
 )
 
 // loadHistoryLimit is the number of transactions after which a LOAD starts to discard old versions

@@ -6,16 +6,16 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine/errcode"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/protocol/repair"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/warning"
+	"conclave/explain/txnname"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
+	"conclave/repl/lang/warning"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // An error undoes only its own statement. This file keeps, for each open transaction, the writes that

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // No result of a transaction may depend on these statements.

@@ -5,7 +5,7 @@ import (
 
 	"conclave/engine"
 	"conclave/repl/lang"
-	"conclave/repl/sql"
+	"conclave/sql/catalog"
 )
 
 // batch is the program of MGET, EXISTS and MSET: a fixed list of operations. A chain runs the
@@ -61,7 +61,7 @@ func (b *batch) run(s *Sessions, call *callState, o engine.TxnOptions) *Error {
 	ch := &chain{program: b, sqlTxn: &call.client.conn.Txn}
 	ch.router.SharesLockTimeout = !o.ReadOnly
 	if call.client.Txn == nil {
-		ch.sqlTxn = &sql.Txn{Own: true, Options: o}
+		ch.sqlTxn = &catalog.Txn{Own: true, Options: o}
 	}
 	return ch.run(s, call)
 }

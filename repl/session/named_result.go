@@ -4,9 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/repl/internal/extension"
+	"conclave/engine/errcode"
+	"conclave/explain/txnname"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/inspect"
@@ -78,7 +77,7 @@ func nameSubject(sentence, txn string, names txnname.Namer) string {
 
 // nameAnomaly names the transactions of a. It does not change the slices of a, but replaces them.
 func nameAnomaly(a *result.Anomaly, names txnname.Namer) {
-	edges := extension.SourceOf(a).Edges
+	edges := a.Source.Edges
 	a.Cycle = slices.Clone(a.Cycle)
 	a.Words = slices.Clone(a.Words)
 	for i, edge := range edges {

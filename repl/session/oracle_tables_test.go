@@ -9,8 +9,8 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/text/phrase"
 	"conclave/repl/result"
+	"conclave/util/text/phrase"
 )
 
 // tableOracles compare every cell of the inspection statements with the engine's unfiltered views.

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"conclave/engine/view"
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/repl/result"
+	"conclave/util/testutil/testsize"
+	"conclave/util/text/phrase"
 )
 
 // An oracle compares what the sessions report after a statement with what follows from the earlier

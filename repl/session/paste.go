@@ -3,8 +3,8 @@ package session
 import (
 	"cmp"
 
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/util/text/phrase"
 )
 
 // During a paste the user cannot react to an error. So a paste stops before a COMMIT or PREPARE of a

@@ -8,15 +8,14 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/crashpoint"
+	"conclave/engine/operation"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/engineapi/keyrange"
-	"conclave/internal/engineapi/operation"
-	"conclave/internal/sql/schema"
-	"conclave/repl/internal/keyspread"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/admin"
-	"conclave/repl/sql"
+	"conclave/repl/session/internal/keyspread"
+	"conclave/sql/catalog"
+	"conclave/sql/schema"
 )
 
 // This file tells package keyspread what a script does, and offers its advice: as a hint when the script ends
@@ -31,7 +30,7 @@ func (s *Sessions) trackScriptStatement(st lang.Stmt, at Place) {
 }
 
 // trackOp reports an operation that is about to be submitted in txn, whose state in the SQL layer is sqlTxn.
-func (s *Sessions) trackOp(txn Txn, sqlTxn *sql.Txn, kind engine.OpKind, key string) {
+func (s *Sessions) trackOp(txn Txn, sqlTxn *catalog.Txn, kind engine.OpKind, key string) {
 	switch {
 	case !s.script.spread.IsTracking() || s.replaying:
 	case kind == engine.OpCommit || kind == engine.OpPrepare:
@@ -41,7 +40,7 @@ func (s *Sessions) trackOp(txn Txn, sqlTxn *sql.Txn, kind engine.OpKind, key str
 	}
 }
 
-func (s *Sessions) trackCommit(txn Txn, sqlTxn *sql.Txn) {
+func (s *Sessions) trackCommit(txn Txn, sqlTxn *catalog.Txn) {
 	keys := s.script.spread.Writes(txn.ID())
 	if len(keys) < 2 {
 		return
@@ -89,16 +88,16 @@ func (s *Sessions) nodeOfAll(keys []string) (node string, exists bool) {
 		return "", true
 	}
 	ranges := s.cluster.RangeViews()
-	first := keyrange.Of(ranges, keys[0])
+	first := view.RangeOf(ranges, keys[0])
 	isReplicated := s.origin.Topology.Replicas > 1
 	return first.Node, !slices.ContainsFunc(keys, func(key string) bool {
-		r := keyrange.Of(ranges, key)
+		r := view.RangeOf(ranges, key)
 		return r.Node != first.Node || (isReplicated && r.From != first.From)
 	})
 }
 
 // tableOfKey returns the table of a row, an index entry, a counter or a descriptor, and nil for any other key.
-func (s *Sessions) tableOfKey(sqlTxn *sql.Txn, key string) *schema.Table {
+func (s *Sessions) tableOfKey(sqlTxn *catalog.Txn, key string) *schema.Table {
 	name := key
 	if end := strings.IndexAny(key, "/@#"); end >= 0 {
 		name = key[:end]

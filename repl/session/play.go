@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sessionapi/play"
-	"conclave/internal/sessionapi/waitfor"
-	"conclave/internal/text/phrase"
+	"conclave/explain/waitfor"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
+	"conclave/util/text/phrase"
 )
 
 // PLAY puts its steps into a queue. A step starts whenever the cluster is idle: during PLAY, or after

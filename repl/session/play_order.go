@@ -5,9 +5,9 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/sessionapi/play"
+	"conclave/explain/txntrace"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 )
 
 // The order of PLAY is that of the engine's trace events. The order of the results would not do,

@@ -9,8 +9,8 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/sessionapi/play"
-	"conclave/internal/testutil/testsize"
+	"conclave/repl/lang/play"
+	"conclave/util/testutil/testsize"
 )
 
 // lastOrder returns the latest order that PLAY has reported among results, or else previous.

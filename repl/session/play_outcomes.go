@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/protocol/repair"
-	"conclave/internal/sessionapi/play"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/journal"
 )

@@ -3,7 +3,7 @@ package session
 import (
 	"slices"
 
-	"conclave/internal/sessionapi/play"
+	"conclave/repl/lang/play"
 )
 
 // resultBuffer holds the results that one step or statement causes during a PLAY, and emits them in

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/sessionapi/play"
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 	"conclave/repl/schedule"
+	"conclave/util/testutil/testsize"
 )
 
 // randomSchedule returns a schedule of up to four transactions on three items. Each one ends.

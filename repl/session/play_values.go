@@ -8,12 +8,11 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/operation"
-	"conclave/internal/sessionapi/play"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/playstep"
+	"conclave/engine/operation"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // txnVariables holds the local variables of a session's open transaction, from which PLAY computes values.
@@ -72,7 +71,7 @@ func computeStep(c *client, e *play.Entry) (st lang.Stmt, note string) {
 			e.Problem = fmt.Sprintf("%v writes the text %s: %v", e.Step, c.Name, err)
 		}
 	}
-	return playstep.Statement(e.Performed()), note
+	return lang.StatementOfStep(e.Performed()), note
 }
 
 // committedValue returns the latest committed value of a key, or "".

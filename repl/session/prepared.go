@@ -5,12 +5,12 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/text/phrase"
+	"conclave/engine/errcode"
+	"conclave/explain/txnname"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // handlePrepare runs PREPARE name, the first phase of two-phase commit. If the session has no

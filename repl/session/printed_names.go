@@ -8,12 +8,12 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/keyrange"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/warning"
+	"conclave/engine/view"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
+	"conclave/repl/lang/warning"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // Conclave prints the names r1, n1, T1 and m1, which are also valid keys and names of sessions. This
@@ -48,7 +48,7 @@ func checkBareName(s *Sessions, st lang.Statement, at Place) (_ lang.Statement, 
 	var fix *warning.Fix
 	switch inner.(type) {
 	case lang.Replicas, lang.Raft, lang.Lead, lang.Move, lang.KillLeader, lang.Split:
-		holder := keyrange.Of(s.cluster.RangeViews(), word).Range
+		holder := view.RangeOf(s.cluster.RangeViews(), word).Range
 		if (kind == kindRange || kind == kindNode) && !isLiteral {
 			ambiguity, meant := describeAmbiguity(st, kind, advice, holder)
 			isTyped := st.BareName.IsTyped && s.config.Policy == Prompt && at.File == stmt.Interactive

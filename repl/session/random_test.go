@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/journal"
+	"conclave/util/testutil/testsize"
 )
 
 var seeds = flag.Int("seeds", 12, "number of seeds for each randomized test")

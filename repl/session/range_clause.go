@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/phrase"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
+	"conclave/util/text/phrase"
 )
 
 // resolveRange returns st with a key of the range that its clause RANGE names, because the engine

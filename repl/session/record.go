@@ -3,8 +3,7 @@ package session
 import (
 	"time"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/repl/internal/extension"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/journal"
 )
@@ -68,7 +67,7 @@ func (s *Sessions) record(e *journal.Entry, text string, c *client) (entry int, 
 // entry is an EXPECT, of which a replay only resolves the session.
 func (s *Sessions) recordSession(call *callState) {
 	_, isBack := call.Result.Stmt.(lang.Back)
-	_, isExercise := call.Result.Stmt.(extension.Exercise)
+	_, isExercise := call.Result.Stmt.(lang.Exercise)
 	if !isBack && (!isExercise || call.generation == s.generation) {
 		return
 	}

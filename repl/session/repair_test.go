@@ -8,12 +8,12 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/result"
+	"conclave/util/testutil/testsize"
+	"conclave/util/text/phrase"
 )
 
 // The user of these tests knows nothing about the planner: it reads statements out of sentences.

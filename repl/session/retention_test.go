@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/testutil/testsize"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/util/testutil/testsize"
 )
 
 // bounded holds the settings under which memory use is constant.

@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sql/conn"
-	"conclave/internal/text/phrase"
+	"conclave/engine/errcode"
 	"conclave/repl/session/internal/errs"
+	"conclave/sql/conn"
+	"conclave/util/text/phrase"
 )
 
 // retryOptions returns the options for BEGIN RETRY: those of the session's last aborted

@@ -8,11 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"conclave/internal/engineapi/clustertest"
-	"conclave/internal/testutil/rulefile"
-	"conclave/internal/testutil/testsize"
+	"conclave/engine/enginetest"
 	"conclave/repl/lang"
 	"conclave/repl/load"
+	"conclave/util/testutil/rulefile"
+	"conclave/util/testutil/testsize"
 )
 
 var ruleMarkers = []string{"+", "-", "=", ">", "<file>", "<interrupt>", "<during>", "<control>", "<end>"}
@@ -47,7 +47,7 @@ func TestRules(t *testing.T) {
 		if canReplay && (isSampled || testsize.IsFull()) {
 			checkReplays(t, s, disk)
 		}
-		clustertest.CheckEnd(t, s.cluster)
+		enginetest.CheckEnd(t, s.cluster)
 	})
 }
 

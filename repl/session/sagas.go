@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/once"
 	"conclave/repl/session/internal/background"

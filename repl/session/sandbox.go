@@ -4,8 +4,7 @@ import (
 	"fmt"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/repl/internal/extension"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
@@ -93,7 +92,7 @@ func (cs *clientSet) unusedName(name string) string {
 func checkSandbox(st lang.Stmt) *Error {
 	what := lang.Keyword(st)
 	switch st := st.(type) {
-	case lang.Reset, lang.Cluster, lang.Back, lang.Lesson, extension.Exercise, extension.ExerciseOff:
+	case lang.Reset, lang.Cluster, lang.Back, lang.Lesson, lang.Exercise, lang.ExerciseOff:
 	case lang.Set:
 		what = "SET history"
 		if st.Name != "history" {

@@ -9,14 +9,13 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/implied"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/settings"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/phrase"
 )
 
 // SAVE writes the run as a script. An interactive run may contain things that a script cannot:
@@ -216,7 +215,7 @@ func (w *scriptWriter) preamble() []lang.Statement {
 	opening := []lang.Statement{{Node: st}}
 	initial, now := w.source.config.defaultSettings(), w.source.settings
 	initial.UseSites(topology.Sites != nil)
-	sources := implied.Sources()
+	sources := lang.ImplyingNames()
 	for _, name := range sources {
 		if value := set.Value(name); value != initial.Value(name) || value != now.Value(name) {
 			change := settings.Statement(name, value)

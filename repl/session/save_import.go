@@ -4,10 +4,10 @@ import (
 	"crypto/sha256"
 	"fmt"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/csvfile"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/journal"
+	"conclave/util/text/csvfile"
 )
 
 // A saved script must not need the files that the run imported. SAVE writes an IMPORT in one of two

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/sql/types"
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/text/kvtext"
 	"conclave/repl/lang"
+	"conclave/sql/types"
+	"conclave/util/testutil/testsize"
+	"conclave/util/text/kvtext"
 )
 
 // awkwardParts are the texts that mean something to one of the lexers or parsers.

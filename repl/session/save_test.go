@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 )

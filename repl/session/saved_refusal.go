@@ -1,17 +1,16 @@
 package session
 
 import (
-	"conclave/internal/engineapi/errcode"
-	sqlparse "conclave/internal/sql/parse"
-	"conclave/internal/sql/sqlerr"
-	"conclave/repl/internal/extension"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/warning"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
+	"conclave/repl/lang/warning"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/stmt"
-	"conclave/repl/sql"
+	sqlexec "conclave/sql/exec"
+	sqlparse "conclave/sql/parse"
+	"conclave/sql/sqlerr"
 )
 
 // A saved run can record that a statement was refused as unknown or unsupported. A later version
@@ -42,19 +41,19 @@ type refusalTrials struct {
 func (call *callState) prepareSaved(s *Sessions, st lang.Statement) lang.Statement {
 	st, call.wouldWork = decideRefusal(s, st)
 	call.isSaved = true
-	call.refusal = extension.RefusalOf(st)
+	call.refusal = lang.RefusalOf(st)
 	return st
 }
 
 // decideRefusal sets the mode of st's refusal, if st has one. It reports whether st has succeeded
 // in a trial.
 func decideRefusal(s *Sessions, st lang.Statement) (_ lang.Statement, works bool) {
-	refusal := extension.RefusalOf(st)
-	if refusal.Code == "" || refusal.Mode != extension.RefusalUndecided {
+	refusal := lang.RefusalOf(st)
+	if refusal.Code == "" || refusal.Mode != lang.RefusalUndecided {
 		return st, false
 	}
-	refusal.Mode = extension.RefusalUnchanged
-	st = extension.WithRefusal(st, &refusal)
+	refusal.Mode = lang.RefusalUnchanged
+	st = lang.WithRefusal(st, &refusal)
 	if !canForceRefusal(st.Node) || !canBeRefusedWith(st.Node, refusal.Code) {
 		return st, false
 	}
@@ -69,13 +68,13 @@ func decideRefusal(s *Sessions, st lang.Statement) (_ lang.Statement, works bool
 		s.trials.numChanged[refusal.Code]++
 		works = r != nil && r.Status == OK
 	}
-	refusal.Mode = extension.RefusalForced
+	refusal.Mode = lang.RefusalForced
 	return st, works
 }
 
 // mayStillBeRefused reports whether a statement is to run as usual, given the result of its trial, or
 // nil. UNSUPPORTED can also arise after binding, or end a COMMIT, so it is not forced in doubt.
-func mayStillBeRefused(trial *Result, saved extension.Refusal) bool {
+func mayStillBeRefused(trial *Result, saved lang.Refusal) bool {
 	if trial == nil || (trial.Status == Waiting && saved.IsAfterWait) {
 		return saved.Code == errcode.Unsupported
 	}
@@ -135,7 +134,7 @@ func (t *refusalTrials) try(s *Sessions, st lang.Statement) *Result {
 	}
 	t.numEntries++
 	t.lastID = trial.lastEntryID
-	if !hasErrorCode(c.last, extension.RefusalOf(st).Code) {
+	if !hasErrorCode(c.last, lang.RefusalOf(st).Code) {
 		t.copy = nil
 	}
 	if c.last.Status == Waiting { // it may only wait for STEP
@@ -182,13 +181,13 @@ func isPlanned(st lang.Stmt) bool {
 	case sqlparse.Prepare, sqlparse.Execute, sqlparse.Declare:
 		return true
 	}
-	job := sql.Job{Statement: tree}
+	job := sqlexec.Job{Statement: tree}
 	return !sqlparse.IsUtility(tree.Kind) && !job.Splits()
 }
 
 // refusalError returns the error of a statement whose refusal is forced, or nil.
 func (call *callState) refusalError() *Error {
-	if call.refusal.Mode != extension.RefusalForced {
+	if call.refusal.Mode != lang.RefusalForced {
 		return nil
 	}
 	return errs.New(call.refusal.Code, forcedRefusal)
@@ -209,7 +208,7 @@ func (q *query) SavedRefusal() (err *sqlerr.Error, isForced bool) {
 		return nil, false
 	}
 	err = &sqlerr.Error{Code: code, State: sqlerr.FeatureNotSupported, What: forcedRefusal}
-	return err, q.refusal.Mode == extension.RefusalForced
+	return err, q.refusal.Mode == lang.RefusalForced
 }
 
 // refusalComment returns the end of the saved line of r: a comment if r is a refusal that its error
@@ -220,7 +219,7 @@ func refusalComment(r *Result) string {
 	}
 	switch r.Error.State {
 	case sqlerr.FeatureNotSupported, sqlerr.UndefinedFunction:
-		return " " + extension.RefusalComment
+		return " " + lang.RefusalComment
 	}
 	return ""
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // replaySaved sources a script, and returns its sessions, its files and its sentences.

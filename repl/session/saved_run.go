@@ -3,9 +3,9 @@ package session
 import (
 	"fmt"
 
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/journal"
+	"conclave/util/text/phrase"
 )
 
 // A saved run records results, and a later release may correct one. The user's work must still open

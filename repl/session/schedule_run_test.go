@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/schedule/notation"
-	"conclave/internal/sessionapi/play"
-	"conclave/internal/testutil/testsize"
+	"conclave/repl/lang/notation"
+	"conclave/repl/lang/play"
+	"conclave/util/testutil/testsize"
 )
 
 // withRandomBegins gives most transactions a begin step, anywhere before their first step.

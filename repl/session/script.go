@@ -6,15 +6,14 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/repl/internal/extension"
-	"conclave/repl/internal/keyspread"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
+	"conclave/repl/lang/warning"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
+	"conclave/repl/session/internal/keyspread"
 	"conclave/repl/session/internal/settings"
 )
 
@@ -95,7 +94,7 @@ func (s *Sessions) TakePart(stmts []lang.Statement, run func()) {
 	for _, st := range stmts {
 		s.script.changed = s.script.changed || !lang.RowOf(st.Node).Does.Has(trait.Inspects)
 		switch st.Node.(type) {
-		case lang.Lesson, extension.Exercise, lang.Dashboard: // the dashboard can restart the lesson
+		case lang.Lesson, lang.Exercise, lang.Dashboard: // the dashboard can restart the lesson
 			s.script.abandoned = s.script.abandoned || s.generation != before
 		}
 	}

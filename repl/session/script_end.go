@@ -5,11 +5,11 @@ import (
 	"fmt"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/phrase"
 	"conclave/repl/session/internal/admin"
 	"conclave/repl/session/internal/errs"
+	"conclave/util/text/phrase"
 )
 
 // Ending is what End reports.

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/repl/session/internal/journal"
+	"conclave/util/text/phrase"
 )
 
 // A typed or piped line is one unit: `BEGIN; PUT bob 90; PUT zoe 110; COMMIT` is a transfer, and

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/phrase"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/admin"
+	"conclave/util/text/phrase"
 )
 
 // This file advises a script whose RECOVER finds its node up, because a crash point has not fired. To expect the

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/journal"
 )

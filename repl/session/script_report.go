@@ -1,6 +1,6 @@
 package session
 
-import "conclave/internal/engineapi/hooktype"
+import "conclave/engine/tooling"
 
 // Every way of running a script ends it and reports it through this file:
 //
@@ -11,13 +11,13 @@ import "conclave/internal/engineapi/hooktype"
 
 // EndScript is called after the last statement of a file that the caller runs itself. If the user takes over,
 // no EXPECT can follow, so it confirms the open errors as failures. It does nothing if the script has halted.
-func (t Tooling) EndScript(next hooktype.Sequel) {
+func (t Tooling) EndScript(next tooling.Sequel) {
 	s := t.sessions
 	if s.script.halted {
 		return
 	}
 	s.endSavedRun(s.script.saved.hasDiffered())
-	if next == hooktype.UserFollows {
+	if next == tooling.UserFollows {
 		s.closeErrors(s.clients.all...)
 	}
 }

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/phrase"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/journal"
+	"conclave/util/text/phrase"
 )
 
 // This file tells the user of a script that has halted what was left out, and how to continue.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"conclave/engine"
-	sqlexec "conclave/internal/sql/exec"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/admin"
@@ -12,7 +11,8 @@ import (
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
-	"conclave/repl/sql"
+	"conclave/sql/catalog"
+	sqlexec "conclave/sql/exec"
 )
 
 // Aliases of the types of package result that every caller needs.
@@ -92,7 +92,7 @@ type state struct {
 	incomplete     incompleteTxns
 	turnState
 	play          playState
-	catalog       *sql.Catalog
+	catalog       *catalog.Catalog
 	journal       journal.Journal
 	runningEntry  int             // journal index of the current statement, or -1
 	startCounters engine.Counters // the cluster's counters when that statement started

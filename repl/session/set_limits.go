@@ -3,10 +3,9 @@ package session
 import (
 	"slices"
 
-	"conclave/internal/verdict"
-	"conclave/repl/internal/implied"
-	"conclave/repl/internal/warning"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
+	"conclave/repl/lang/warning"
 	"conclave/repl/session/internal/settings"
 )
 
@@ -24,7 +23,7 @@ func (call *callState) stateLimitsOfSet(s *Sessions, st lang.Set, set settings.S
 	if isServer && (slices.Contains(defaults, "isolation") || slices.Contains(defaults, "mode")) {
 		return
 	}
-	for _, name := range implied.Names(st) {
+	for _, name := range lang.ImpliedNames(st) {
 		limit := verdict.ReplacedByDialect{Setting: name, Old: s.settings.Value(name), New: set.Value(name)}
 		if s.settings.IsChosen(name) && limit.Old != limit.New && call.isUsersChoice() {
 			call.Warn(warning.ForLimit(limit))

@@ -4,11 +4,11 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/text/phrase"
+	"conclave/engine/errcode"
+	"conclave/engine/tooling"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
+	"conclave/util/text/phrase"
 )
 
 // newSites starts the cluster of CLUSTER SITES. It has spare nodes if there are more replicas than
@@ -17,10 +17,10 @@ func newSites(o engine.Options, sites lang.Sites) (*engine.Cluster, error) {
 	if why := lang.CheckLimits(lang.Cluster{Sites: sites}); why != "" { // they may be from a Config
 		return nil, errs.New(errcode.Limit, "%s.", why)
 	}
-	var items []hooktype.SiteItem
+	var items []tooling.SiteItem
 	for i, site := range sites {
 		for _, item := range site {
-			items = append(items, hooktype.SiteItem{
+			items = append(items, tooling.SiteItem{
 				Site: i, Key: item.Key, Value: item.Value, HasValue: item.HasValue,
 			})
 		}

@@ -5,7 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"conclave/repl/rewind"
+	"conclave/repl/internal/rewind"
 	"conclave/repl/session/internal/journal"
 )
 

@@ -8,16 +8,16 @@ import (
 	"path/filepath"
 	"strings"
 
-	"conclave/internal/course/syllabus"
-	"conclave/internal/course/webpage"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/keyspread"
+	"conclave/engine/errcode"
+	"conclave/repl/course/lesson"
+	"conclave/repl/course/syllabus"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
 	"conclave/repl/session/internal/errs"
+	"conclave/repl/session/internal/keyspread"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // maxDepth limits the nesting of SOURCE.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 )

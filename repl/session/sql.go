@@ -8,25 +8,23 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/sql/bind"
-	"conclave/internal/sql/catalog"
-	"conclave/internal/sql/conn"
-	sqlexec "conclave/internal/sql/exec"
-	sqlparse "conclave/internal/sql/parse"
-	"conclave/internal/sql/placement"
-	"conclave/internal/sql/schema"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
-	"conclave/internal/text/linear"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/extension"
-	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
+	"conclave/repl/lang/warning"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/stmt"
-	"conclave/repl/sql"
+	"conclave/sql/bind"
+	"conclave/sql/catalog"
+	"conclave/sql/conn"
+	sqlexec "conclave/sql/exec"
+	sqlparse "conclave/sql/parse"
+	"conclave/sql/placement"
+	"conclave/sql/schema"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
+	"conclave/util/text/linear"
+	"conclave/util/text/phrase"
 )
 
 // Package sql turns a SQL statement, which it calls a Job, into a sequence of key operations. This
@@ -38,7 +36,7 @@ import (
 func handleSQL(s *Sessions, call *callState, st lang.Stmt) *Error {
 	tree := lang.TreeOf(st)
 	if !sqlparse.IsUtility(tree.Kind) {
-		return s.runSQL(call, sql.Job{Statement: tree}, nil)
+		return s.runSQL(call, sqlexec.Job{Statement: tree}, nil)
 	}
 	utility, c := conn.NewStatement(tree.Text, tree), call.client.openConn(s)
 	answer, next, err := c.Start(utility, nil)
@@ -53,17 +51,17 @@ func handleSQL(s *Sessions, call *callState, st lang.Stmt) *Error {
 	case tree.Kind == sqlparse.Execute:
 		call.Result.Stmt = lang.SQLStatement(next.Prepared.Statement)
 	}
-	return s.runSQL(call, sql.Job{Statement: next.Prepared.Statement, Call: next}, utility)
+	return s.runSQL(call, sqlexec.Job{Statement: next.Prepared.Statement, Call: next}, utility)
 }
 
 // handleTables runs TABLES, which is a Job without a Statement.
 func handleTables(s *Sessions, call *callState, st lang.Tables) *Error {
-	return s.runSQL(call, sql.Job{Name: st.Table}, nil)
+	return s.runSQL(call, sqlexec.Job{Name: st.Table}, nil)
 }
 
 // runSQL runs a job until it finishes or blocks. utility is the statement that the job belongs to,
 // or nil. runSQL reuses the memory of the previous query.
-func (s *Sessions) runSQL(call *callState, job sql.Job, utility *conn.Statement) *Error {
+func (s *Sessions) runSQL(call *callState, job sqlexec.Job, utility *conn.Statement) *Error {
 	q := s.spareQuery
 	s.spareQuery = nil
 	if q == nil {
@@ -81,16 +79,16 @@ func (s *Sessions) runSQL(call *callState, job sql.Job, utility *conn.Statement)
 // query holds the state of one SQL statement in a single allocation. It is the program of its
 // chain.
 type query struct {
-	sql.Run // embeds the input, sql.Job, and the output, sql.Answer
+	sqlexec.Run // embeds the input, sql.Job, and the output, sql.Answer
 
 	chain         chain
 	conn          *conn.Conn      // of its session
 	utility       *conn.Statement // the PREPARE, EXECUTE or DECLARE that has started it, or nil
-	autocommitTxn sql.Txn         // used if the session has no open transaction
+	autocommitTxn catalog.Txn     // used if the session has no open transaction
 	imported      *journal.Import // the journal's record of an IMPORT; otherwise nil
 	isInterrupted bool            // Poll has seen an Interrupt
 
-	refusal extension.Refusal // what its saved run records
+	refusal lang.Refusal // what its saved run records
 }
 
 // run runs the query in the session of the given call, until it finishes or blocks.
@@ -132,7 +130,7 @@ func (q *query) run(s *Sessions, call *callState) *Error {
 	case c.waiting() != nil:
 		return c.waiting().busyError(s)
 	default:
-		q.Cluster = new(sql.Cluster) // a real database has no ranges for EXPLAIN to show
+		q.Cluster = new(sqlexec.Cluster) // a real database has no ranges for EXPLAIN to show
 	}
 	q.chain.program, q.chain.sqlTxn = q, q.Txn
 	q.chain.router.SharesLockTimeout = sqlexec.SharesLockTimeout(&q.Job)
@@ -271,7 +269,7 @@ func tableOf(columns []schema.Column, rows []types.Row, zone *time.Location,
 }
 
 // Tables returns the SQL tables visible to the current session.
-func (s *Sessions) Tables() []*sql.Table { return s.catalog.Tables(&s.clients.current.conn.Txn) }
+func (s *Sessions) Tables() []*schema.Table { return s.catalog.Tables(&s.clients.current.conn.Txn) }
 
 // catalogStore adapts a Store to the SQL catalog.
 type catalogStore struct{ Store }
@@ -283,22 +281,22 @@ type previewingStore struct {
 }
 
 // newCatalog returns the cache of table schemas for a store. seed drives random() and UUIDs.
-func newCatalog(store Store, seed uint64) *sql.Catalog {
+func newCatalog(store Store, seed uint64) *catalog.Catalog {
 	_, isSimulated := store.(clusterStore)
 	if !isSimulated { // processes that share a store must not generate the same UUIDs
 		seed = rand.Uint64()
 	}
 	locker, mayLackLocks := store.(interface{ HasLocks() bool })
-	var inspected sql.Store = catalogStore{store}
+	var inspected catalog.Store = catalogStore{store}
 	if previewer, canPreview := store.(catalog.Previewer); canPreview {
 		inspected = previewingStore{catalogStore{store}, previewer}
 	}
-	return &sql.Catalog{Store: inspected, Shared: !isSimulated, Random: seed,
+	return &catalog.Catalog{Store: inspected, Shared: !isSimulated, Random: seed,
 		Lockless: mayLackLocks && !locker.HasLocks()}
 }
 
 // Outcome returns the outcome of a transaction whose client did not learn it.
-func (c catalogStore) Outcome(txn uint64) sql.Outcome {
+func (c catalogStore) Outcome(txn uint64) catalog.Outcome {
 	var v engine.StatusView
 	var err error
 	// The catalog asks before every statement until it learns the outcome, so this must be cheap.
@@ -309,14 +307,14 @@ func (c catalogStore) Outcome(txn uint64) sql.Outcome {
 	}
 	switch {
 	case v.Outcome == view.OutcomeCommitted:
-		return sql.Committed
+		return catalog.Committed
 	case v.Outcome == view.OutcomeAborted:
-		return sql.Aborted
+		return catalog.Aborted
 	// If every node is up and none knows the transaction, its record has been discarded.
 	case err != nil, v.Outcome == view.OutcomeUnknown && len(c.LiveNodes()) == len(c.NodeNames()):
-		return sql.Forgotten
+		return catalog.Forgotten
 	}
-	return sql.Undecided
+	return catalog.Undecided
 }
 
 // IsAbandoned reports whether a transaction that is in doubt can no longer commit.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"conclave/internal/sql/advisory"
+	"conclave/sql/advisory"
 )
 
 // sessionDeadlockVictim returns the statement that has closed a cycle through an advisory lock of session

@@ -5,11 +5,12 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/protocol/timestamp"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/pgcatalog"
-	"conclave/internal/sql/placement"
-	"conclave/repl/sql"
+	"conclave/engine/protocol/timestamp"
+	"conclave/sql/conn"
+	sqlexec "conclave/sql/exec"
+	"conclave/sql/pgcatalog"
+	"conclave/sql/placement"
+	"conclave/sql/schema"
 )
 
 // openConn returns the session's SQL connection, in the current dialect.
@@ -32,7 +33,7 @@ type catalogSource struct {
 	client   *client
 }
 
-func (src *catalogSource) Tables() []*sql.Table {
+func (src *catalogSource) Tables() []*schema.Table {
 	return src.sessions.catalog.Objects(&src.client.conn.Txn)
 }
 
@@ -67,7 +68,7 @@ func (c *client) placer(s *Sessions) *placement.Placer {
 	}
 	return &placement.Placer{
 		Cluster: s.cluster, OneRange: s.origin.Topology.OneRange, Splits: s.origin.Topology.Splits,
-		Planner: &sql.Cluster{
+		Planner: &sqlexec.Cluster{
 			Ranges: s.cluster.RangeViews(), Live: s.store.LiveNodes(), Home: home,
 			Protocol: s.Setting("protocol"), OnePhase: allowsOnePhase(s),
 			Replicas: s.cluster.Replicas(),

@@ -5,18 +5,18 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
+	"conclave/engine/operation"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/engineapi/operation"
-	sqlexec "conclave/internal/sql/exec"
-	sqlparse "conclave/internal/sql/parse"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
+	"conclave/repl/lang/warning"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
+	sqlexec "conclave/sql/exec"
+	sqlparse "conclave/sql/parse"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
 )
 
 // There are two SQL dialects, conclave and postgres (SET dialect). They share one implementation,

@@ -3,31 +3,32 @@ package session
 import (
 	"strings"
 
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/sheet"
-	"conclave/repl/sql"
+	"conclave/sql/catalog"
+	"conclave/sql/importer"
 )
 
 // IMPORT file INTO table loads a CSV or similar file into a SQL table, and creates the table if it
 // is missing. A journal.Import holds the parsed file and what the IMPORT did, for BACK and SAVE.
 
 // newImportQuery returns the query that runs IMPORT file INTO table. got holds the parsed file.
-func newImportQuery(catalog *sql.Catalog, c *client, st lang.Import, got *journal.Import) *query {
+func newImportQuery(catalog *catalog.Catalog, c *client, st lang.Import, got *journal.Import) *query {
 	q := &query{imported: got}
 	q.File, q.Name = fileOf(st, got), tableName(catalog, c, st.Table)
 	return q
 }
 
 // fileOf returns the parsed file of an IMPORT in the form that package sql takes.
-func fileOf(st lang.Import, got *journal.Import) *sql.File {
-	return &sql.File{Name: st.File, Header: string(st.Header), Grid: got.Grid}
+func fileOf(st lang.Import, got *journal.Import) *importer.File {
+	return &importer.File{Name: st.File, Header: string(st.Header), Grid: got.Grid}
 }
 
 // tableName returns name in lower case, unless a table has exactly that name.
-func tableName(catalog *sql.Catalog, c *client, name string) string {
+func tableName(catalog *catalog.Catalog, c *client, name string) string {
 	if catalog.Look(&c.conn.Txn, name) != nil {
 		return name
 	}

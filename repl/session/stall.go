@@ -1,6 +1,6 @@
 package session
 
-import "conclave/internal/protocol/repair"
+import "conclave/engine/protocol/repair"
 
 // The cluster stops waiting for a range that holds elections for ever; see engine.Cluster.Settle.
 

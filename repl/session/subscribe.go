@@ -2,9 +2,9 @@ package session
 
 import (
 	"conclave/engine"
-	"conclave/internal/text/phrase"
-	"conclave/repl/service"
+	"conclave/repl/internal/service"
 	"conclave/repl/session/internal/errs"
+	"conclave/util/text/phrase"
 )
 
 // subscriber is a consumer of the change feed of a key prefix.

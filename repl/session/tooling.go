@@ -1,6 +1,6 @@
 package session
 
-import "conclave/internal/engineapi/hooktype"
+import "conclave/engine/tooling"
 
 // Tooling has the operations on sessions that only conclave's own packages need. It is no part of
 // the supported API: its methods may change in any release. Each is in the file of its subject.
@@ -10,7 +10,7 @@ type Tooling struct{ sessions *Sessions }
 func (s *Sessions) Tooling() Tooling { return Tooling{s} }
 
 // WithTuning returns a configuration whose clusters all get t.
-func (config Config) WithTuning(t hooktype.Tuning) Config {
+func (config Config) WithTuning(t tooling.Tuning) Config {
 	config.tuning = t
 	return config
 }

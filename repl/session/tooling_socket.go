@@ -4,11 +4,11 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/sql/placement"
-	"conclave/internal/verdict"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
-	"conclave/repl/sql"
+	"conclave/sql/catalog"
+	"conclave/sql/placement"
 )
 
 // A connection of `conclave serve` runs its SQL on the engine itself. It has a session only for
@@ -31,7 +31,7 @@ func (t Tooling) RemoveSession(name string) {
 }
 
 // Catalog returns the schemas that all sessions share.
-func (t Tooling) Catalog() *sql.Catalog { return t.sessions.catalog }
+func (t Tooling) Catalog() *catalog.Catalog { return t.sessions.catalog }
 
 // Placer returns the cluster as the next SQL statement of a session sees it.
 func (t Tooling) Placer(name string) *placement.Placer {

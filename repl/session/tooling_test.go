@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"conclave/engine"
-	"conclave/internal/course/webpage"
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 )
@@ -164,7 +164,7 @@ func TestSessionOfConnection(t *testing.T) {
 func TestPromptFollowsHaltedScript(t *testing.T) {
 	s := newOnEngine(t, Config{Policy: Stop})
 	exec(t, s, "a: GET x\nb: GTE x\na: COMMIT")
-	s.Tooling().EndScript(hooktype.UserFollows)
+	s.Tooling().EndScript(tooling.UserFollows)
 	s.Tooling().LeaveOut(parse(t, "GET a => 1; GET b"))
 	const want = "at least 2 statements were not run. To go on, correct line 2.A file is checked"
 	if got := strings.Join(s.Tooling().ScriptReport().Describe(true), ""); !strings.HasPrefix(got, want) {
@@ -188,7 +188,7 @@ func TestFailuresAreTakenInOrder(t *testing.T) {
 	if taken := s.Tooling().TakeFailures(); len(taken) != 2 || len(s.heldFailures) != maxHeldFailures {
 		t.Errorf("%d failures are taken, and %d held", len(taken), len(s.heldFailures))
 	}
-	s.Tooling().EndScript(hooktype.UserFollows)
+	s.Tooling().EndScript(tooling.UserFollows)
 	taken := s.Tooling().TakeFailures()
 	if len(taken) != maxHeldFailures+2 || !slices.IsSortedFunc(taken, func(a, b Failure) int { return a.order - b.order }) {
 		t.Errorf("%d failures are taken at the end, or they are out of order", len(taken))
@@ -199,7 +199,7 @@ func TestOnlyFailedBeginWarnsOfAutocommit(t *testing.T) {
 	for script, want := range map[string]bool{"KILL n2; BEGIN ON n2": true, "BEGIN; BEGIN": false, "COMMIT": false} {
 		s := newOnEngine(t, Config{Policy: Stop})
 		exec(t, s, script)
-		s.Tooling().EndScript(hooktype.UserFollows)
+		s.Tooling().EndScript(tooling.UserFollows)
 		got := strings.Join(s.Tooling().ScriptReport().Describe(true), "\n")
 		if !strings.HasPrefix(got, "the rest of the input") || strings.Contains(got, "autocommit") != want {
 			t.Errorf("%s: got %s", script, got)

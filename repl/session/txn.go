@@ -8,18 +8,17 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
+	"conclave/engine/operation"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/autocommit"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/engineapi/operation"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/text/phrase"
+	"conclave/explain/txnname"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
-	"conclave/repl/sql"
+	sqlexec "conclave/sql/exec"
+	"conclave/util/text/phrase"
 )
 
 // priorities maps lang.Begin.Priority to the engine's type. Any other value is the normal priority.
@@ -147,7 +146,7 @@ func liveNode(s *Sessions, id lang.NodeID) (string, *Error) {
 func (s *Sessions) runData(call *callState, op engine.Op) *Error {
 	if st := s.readAsSQL(call.client, &op); st != nil {
 		call.Result.Stmt = lang.SQLStatement(st)
-		return s.runSQL(call, sql.Job{Statement: st}, nil)
+		return s.runSQL(call, sqlexec.Job{Statement: st}, nil)
 	}
 	s.warnOfDescriptor(call, &op)
 	if op.Kind == engine.OpScan {
@@ -303,7 +302,7 @@ func (s *Sessions) takeResult(c *client, r *Result, ticket Ticket) (done bool, e
 	if s.adviseOfCommittedParts(r, err) {
 		return true, err
 	}
-	if auto && !r.Torn() && errors.Is(outcome.Err, autocommit.ErrVotedNo) { // it was not retried
+	if auto && !r.Torn() && errors.Is(outcome.Err, operation.ErrVotedNo) { // it was not retried
 		return true, err.Advise("Nothing has changed.")
 	}
 	// In the postgres dialect, any error fails the transaction.

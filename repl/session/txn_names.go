@@ -7,13 +7,13 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/sessionapi/play"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/sessionapi/waitfor"
-	"conclave/internal/text/phrase"
+	"conclave/explain/txnname"
+	"conclave/explain/waitfor"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // A session may be called T2 although the transaction T2 belongs to another session. In a result,

@@ -7,16 +7,16 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/sessionapi/waitfor"
-	"conclave/internal/text/phrase"
-	"conclave/repl/explain"
+	"conclave/explain/txnname"
+	"conclave/explain/waitfor"
+	"conclave/repl/diagnosis"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // Submitting an operation returns a ticket, a future for its result. A statement whose ticket is
@@ -72,7 +72,7 @@ func (c waitCause) Named(names txnname.Namer) string {
 	if c.request != nil {
 		return waitfor.Describe(c.request, names.Short)
 	}
-	return cmp.Or(c.outage, explain.WaitNamed(c.on, names))
+	return cmp.Or(c.outage, diagnosis.WaitNamed(c.on, names))
 }
 
 // cause returns what the statement waits for now. cluster is nil on an external store.
@@ -110,7 +110,7 @@ func tellBlockers(s *Sessions, r *Result) {
 	}
 	if isPlayedStep(r) {
 		r.Told = []string{waitfor.Describe(request, s.displayName)}
-	} else if text := waitfor.Describe(request, phrase.Txn); text != explain.Wait(*r.WaitsFor) {
+	} else if text := waitfor.Describe(request, phrase.Txn); text != diagnosis.Wait(*r.WaitsFor) {
 		r.Told = []string{text}
 	}
 }

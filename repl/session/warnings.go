@@ -4,22 +4,20 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/sessionapi/play"
-	"conclave/internal/sessionapi/substitution"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/extension"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
+	"conclave/repl/lang/trait"
+	"conclave/repl/lang/warning"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // This file collects the facts that the rules of package warning need, and adds their warnings to
 // results. missing_writes.go does that for the writes that have failed.
 
 // warnBeforeRun adds the warnings that depend on the state before st runs.
-func (call *callState) warnBeforeRun(s *Sessions, st *lang.Statement, written extension.Spelling) {
+func (call *callState) warnBeforeRun(s *Sessions, st *lang.Statement, written lang.Spelling) {
 	c := call.client
 	switch {
 	case written.Typo != nil:
@@ -33,7 +31,7 @@ func (call *callState) warnBeforeRun(s *Sessions, st *lang.Statement, written ex
 		}
 	}
 	if written.NamesReadUncommitted {
-		call.Note(substitution.Note)
+		call.Note(result.SubstitutionNote)
 	}
 	switch node := st.Node.(type) {
 	case lang.History, lang.Raft, lang.Replicas, lang.KillLeader:

@@ -1,11 +1,11 @@
 package session
 
 import (
+	"conclave/engine/operation"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/operation"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
+	"conclave/repl/lang/warning"
 )
 
 // This file supplies the warnings that depend on the stored keys and values.

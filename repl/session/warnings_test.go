@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/testutil/rulefile"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/result"
+	"conclave/util/testutil/rulefile"
 )
 
 // typist enters lines as the prompt does.

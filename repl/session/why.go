@@ -6,17 +6,17 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/protocol/repair"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/text/linear"
-	"conclave/internal/text/phrase"
-	"conclave/repl/explain"
+	"conclave/engine/errcode"
+	"conclave/engine/protocol/repair"
+	"conclave/explain/txnname"
+	"conclave/explain/txntrace"
+	"conclave/repl/diagnosis"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/inspect"
+	"conclave/util/text/linear"
+	"conclave/util/text/phrase"
 )
 
 // handleWhy explains a session, a saga, a service or a transaction.
@@ -141,7 +141,7 @@ func explainIdleTxn(s *Sessions, r *Result, txn uint64) {
 		txnname.Namer(s.txnName).Full(txn), c.survived.reason, sequel, r.Text)
 }
 
-func setExplanation(r *Result, e explain.Explanation) {
+func setExplanation(r *Result, e diagnosis.Explanation) {
 	r.Text = e.Text
 	linear.Add(r, linear.Of(&e)...)
 	r.Account = nil
@@ -184,13 +184,13 @@ func describeAsCause(err *Error) string {
 
 // explainView returns the session in the form that package explain reads. Its On is the blocked
 // statement, if any.
-func (c *client) explainView() explain.Client {
-	v := explain.Client{Name: c.Name}
+func (c *client) explainView() diagnosis.Client {
+	v := diagnosis.Client{Name: c.Name}
 	if c.Txn != nil {
 		v.Txn = c.Txn.ID()
 	}
 	if w := c.waiting(); w != nil {
-		v.On = &explain.Statement{Text: w.result.Statement, For: *w.waitsFor()}
+		v.On = &diagnosis.Statement{Text: w.result.Statement, For: *w.waitsFor()}
 		if t := w.ticket.Txn(); t != nil { // each retry of an autocommit statement has a new one
 			v.On.Txn = t.ID()
 		}
@@ -202,10 +202,10 @@ func (c *client) explainView() explain.Client {
 }
 
 // explainer returns the state from which package explain builds its explanations.
-func (s *Sessions) explainer() *explain.World {
+func (s *Sessions) explainer() *diagnosis.World {
 	now := s.effectiveSettings()
 	// Vanished holds the transactions of disconnected clients, with the time of their rollback.
-	world := explain.World{
+	world := diagnosis.World{
 		Cluster: s.cluster, Owner: s.Owner, Names: s.txnName, Vanished: s.leases.expiries(),
 		Inquiry: now.Inquiry, LockLease: now.LockLease, VoteTimeout: now.VoteTimeout,
 	}
@@ -222,17 +222,17 @@ func (s *Sessions) explainer() *explain.World {
 }
 
 // explainerOf is like explainer, and adds the cause for which a transaction was rolled back.
-func (s *Sessions) explainerOf(txn uint64) *explain.World {
+func (s *Sessions) explainerOf(txn uint64) *diagnosis.World {
 	world := s.explainer()
 	cause, hasCause := s.rollbackCauses[txn]
 	if !hasCause {
 		return world
 	}
 	owner := s.Owner(txn)
-	i := slices.IndexFunc(world.Clients, func(c explain.Client) bool { return c.Name == owner })
+	i := slices.IndexFunc(world.Clients, func(c diagnosis.Client) bool { return c.Name == owner })
 	if i < 0 { // its connection has closed
 		i = len(world.Clients)
-		world.Clients = append(world.Clients, explain.Client{Name: owner})
+		world.Clients = append(world.Clients, diagnosis.Client{Name: owner})
 	}
 	world.Clients[i].FailedTxn = txn
 	world.Clients[i].Failure = cause

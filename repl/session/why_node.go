@@ -6,11 +6,11 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/protocol/repair"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/text/phrase"
+	"conclave/explain/txnname"
 	"conclave/repl/session/internal/inspect"
+	"conclave/util/text/phrase"
 )
 
 // explainNode explains a node's transaction. It begins with the node's present faults, because the

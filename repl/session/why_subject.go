@@ -3,10 +3,10 @@ package session
 import (
 	"slices"
 
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/explain/why"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/repl/explain"
+	"conclave/explain/txnname"
+	"conclave/explain/txntrace"
+	"conclave/explain/why"
+	"conclave/repl/diagnosis"
 	"conclave/repl/lang"
 )
 
@@ -71,7 +71,7 @@ func (w *whySubject) explain(s *Sessions, r *Result) bool {
 	}
 	if saga := s.jobs.WhyEndedBy(txn); saga != "" {
 		r.Subject = ""
-		setExplanation(r, explain.Explanation{Text: saga})
+		setExplanation(r, diagnosis.Explanation{Text: saga})
 	}
 	isPartialCommit := txntrace.Of(s.cluster, txn).Ending.State == txntrace.Split // that explains the data, and no snapshot does
 	if a := why.From(read, s.txnName); a.Read != "" && !isPartialCommit {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/sql/importer"
-	"conclave/internal/text/csvfile"
+	"conclave/sql/importer"
+	"conclave/util/text/csvfile"
 )
 
 type (

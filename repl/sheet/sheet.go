@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/sql/importer"
-	"conclave/internal/text/lazy"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/sql/importer"
+	"conclave/util/text/lazy"
+	"conclave/util/text/phrase"
 )
 
 // Options are the options of IMPORT. An empty field is unspecified.

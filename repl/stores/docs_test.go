@@ -11,8 +11,8 @@ import (
 	"text/tabwriter"
 
 	"conclave-stores/compare"
+	"conclave/repl/course/lesson"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
 	"conclave/scripts"
 )
 

@@ -13,7 +13,7 @@ import (
 
 // One process stores the keys that release 6596f35 wrote, and another one uses its tables.
 func TestReleasedTablesOpen(t *testing.T) {
-	script, err := os.ReadFile("../../internal/sql/exec/testdata/released_tables.kv")
+	script, err := os.ReadFile("../../sql/exec/testdata/released_tables.kv")
 	must(t, err)
 	dump, queries, _ := strings.Cut(string(script), "\nSELECT")
 	forEachStore(t, func(t *testing.T, testdb testDB) {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/chzyer/readline"
 
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // complete handles Tab. readline inserts the prefix that all candidates share. If there is none,

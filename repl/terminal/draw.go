@@ -3,8 +3,8 @@ package terminal
 import (
 	"fmt"
 
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/phrase"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/phrase"
 )
 
 // refresh draws the current line again after the terminal was resized or the process was resumed.

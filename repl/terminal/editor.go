@@ -9,8 +9,8 @@ import (
 	"github.com/charmbracelet/x/ansi"
 	"github.com/chzyer/readline"
 
-	"conclave/internal/text/kvtext"
 	"conclave/repl/lang"
+	"conclave/util/text/kvtext"
 )
 
 // ErrInterrupted is returned by ReadLine when the user presses Ctrl-C.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/lang"
+	"conclave/util/testutil/testsize"
 )
 
 const (

@@ -9,10 +9,10 @@ import (
 	"path/filepath"
 	"strings"
 
-	"conclave/internal/osfile/atomicfile"
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/text/kvtext"
 	"conclave/repl/lang"
+	"conclave/util/osfile/atomicfile"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/kvtext"
 )
 
 const (

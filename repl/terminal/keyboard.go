@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"conclave/internal/text/kvtext"
+	"conclave/util/text/kvtext"
 )
 
 // keyboard is the only reader of standard input for the life of the process. The editor, PAUSE and

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"conclave/internal/text/lazy"
 	"conclave/repl/lang"
+	"conclave/util/text/lazy"
 )
 
 // Keys delivers keys one at a time to a full-screen program such as the dashboard. A key is read

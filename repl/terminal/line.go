@@ -3,7 +3,7 @@ package terminal
 import (
 	"strings"
 
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // Line is a minimal edit buffer for a program that draws its own input field. The prompt does not

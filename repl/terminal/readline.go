@@ -8,7 +8,7 @@ import (
 
 	"github.com/chzyer/readline"
 
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // buffer is a synchronous interface to a readline instance.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"conclave/internal/text/kvtext"
+	"conclave/util/text/kvtext"
 )
 
 // token is a unit of terminal input: either a named key or a run of text. The zero token is input

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"conclave/internal/testutil/fuzzseed"
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
+	"conclave/util/testutil/fuzzseed"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/phrase"
 )
 
 // tokens scans in and returns its text, with keys written as <name>.

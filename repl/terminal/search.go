@@ -6,7 +6,7 @@ import (
 
 	"github.com/chzyer/readline"
 
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // maxQuery is the longest search query, in glyphs. readline searches again for each one.

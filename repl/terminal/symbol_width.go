@@ -7,7 +7,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"conclave/internal/text/lazy"
+	"conclave/util/text/lazy"
 )
 
 // widthProbe draws a symbol in the first cell, requests the cursor's position, and erases the symbol.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/charmbracelet/x/term"
 
-	"conclave/internal/text/linear"
+	"conclave/util/text/linear"
 )
 
 // Terminal is an interactive terminal.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/chzyer/readline"
 
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // viState is the state of vi mode. It is tracked here, and readline is put in command mode for one

@@ -4,8 +4,8 @@ import (
 	"math"
 	"strconv"
 
-	"conclave/internal/protocol"
-	"conclave/internal/protocol/timestamp"
+	"conclave/engine/protocol"
+	"conclave/engine/protocol/timestamp"
 )
 
 // NodeID identifies a node: 1 is n1. Zero means no node.

@@ -3,7 +3,7 @@ package base
 import (
 	"math"
 
-	"conclave/internal/protocol/timestamp"
+	"conclave/engine/protocol/timestamp"
 )
 
 // Settings holds the options that a user may change while the cluster runs. Other packages read

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"conclave/internal/protocol/timestamp"
+	"conclave/engine/protocol/timestamp"
 )
 
 // The minimums are those of rules U2 and Q15 in protocol.md.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"conclave/internal/protocol/timestamp"
+	"conclave/engine/protocol/timestamp"
 )
 
 // This file compares each transaction's outcome with the data that the nodes hold at the end. A

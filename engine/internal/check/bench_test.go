@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // serialHistory returns a correct, serial history. Each transaction reads and writes two keys, and

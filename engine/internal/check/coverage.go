@@ -3,12 +3,12 @@ package check
 import (
 	"slices"
 
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // CoverageOf returns what Anomalies cannot see in a history.
-func CoverageOf(h *History) hooktype.Coverage {
-	coverage := hooktype.Coverage{IsPartial: h.Partial}
+func CoverageOf(h *History) tooling.Coverage {
+	coverage := tooling.Coverage{IsPartial: h.Partial}
 	if h.Partial && len(h.Txns) > 0 {
 		coverage.FirstTxn = h.Txns[0].ID
 	}
@@ -22,7 +22,7 @@ func CoverageOf(h *History) hooktype.Coverage {
 
 // UnknownWrites returns the writes that the check of atomicity counts neither as installed nor as
 // missing: their range is down, and no outcome says what it will hold after its recovery.
-func (c *Checker) UnknownWrites() (list []hooktype.UnknownWrite) {
+func (c *Checker) UnknownWrites() (list []tooling.UnknownWrite) {
 	c.buildIndex()
 	an := &analysis{Checker: c}
 	for t := range int32(len(c.txns)) {
@@ -37,7 +37,7 @@ func (c *Checker) UnknownWrites() (list []hooktype.UnknownWrite) {
 			key := c.ops[w.op].key
 			r := an.rangeOf(c.keys[key])
 			if r != nil && r.Down && c.installedVersion(t, key) == nil {
-				unknown := hooktype.UnknownWrite{Txn: c.txns[t].ID, Key: c.keys[key], Node: r.Node}
+				unknown := tooling.UnknownWrite{Txn: c.txns[t].ID, Key: c.keys[key], Node: r.Node}
 				list = append(list, unknown)
 			}
 		}

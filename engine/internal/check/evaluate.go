@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"conclave/engine/cycles"
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
-// A filter with a hooktype.Evaluator has a third answer: the effect of a version may be unknown.
+// A filter with a tooling.Evaluator has a third answer: the effect of a version may be unknown.
 // The first search takes such a version for a dependency. If one of its cycles has that edge, a
 // second search leaves out all of them. An anomaly that only the first search finds is no failure,
 // but a limit of the verdict.
@@ -22,7 +22,7 @@ const (
 	evaluationCost = 20
 )
 
-// evaluations is the part of a Checker that serves the reads with a hooktype.Evaluator.
+// evaluations is the part of a Checker that serves the reads with a tooling.Evaluator.
 type evaluations struct {
 	// evaluatedReads has those reads by their op.filter.
 	evaluatedReads map[int32]*evaluatedRead
@@ -47,13 +47,13 @@ type readerAndWriter struct{ reader, writer int32 }
 
 // evaluatedRead is a read whose filter has an Evaluator.
 type evaluatedRead struct {
-	hooktype.Evaluator
+	tooling.Evaluator
 	txn      int32
 	snapshot uint64
 	// ownWrites has the writes of the transaction that precede the read.
 	ownWrites WriteSet
 	// effects has, by key, the effects that hold for all versions.
-	effects map[int32]hooktype.Effect
+	effects map[int32]tooling.Effect
 }
 
 // addEvaluatedReads notes the reads of the latest transaction that have an Evaluator. ops is all
@@ -66,7 +66,7 @@ func (c *Checker) addEvaluatedReads(ops []Op, numFilters int32) {
 			continue
 		}
 		numFilters++
-		evaluator := hooktype.EvaluatorOf(ops[i].Filter)
+		evaluator := tooling.EvaluatorOf(ops[i].Filter)
 		if evaluator == nil {
 			continue
 		}
@@ -95,8 +95,8 @@ func (c *Checker) versionMatters(filter int32, version chainPosition, read, othe
 		return true
 	}
 	effect := c.evaluate(evaluated, version, read, other)
-	if effect != hooktype.UnknownEffect {
-		return effect == hooktype.HasEffect
+	if effect != tooling.UnknownEffect {
+		return effect == tooling.HasEffect
 	}
 	// The edge of an earlier version begins at the transaction that has overwritten it.
 	if int(version.at) < newestAt(c.chain(version.key), evaluated.snapshot) {
@@ -110,7 +110,7 @@ func (c *Checker) versionMatters(filter int32, version chainPosition, read, othe
 
 func (c *Checker) evaluate(
 	r *evaluatedRead, version chainPosition, read, other *string,
-) hooktype.Effect {
+) tooling.Effect {
 	if effect, isKnown := r.effects[version.key]; isKnown {
 		return effect
 	}
@@ -122,7 +122,7 @@ func (c *Checker) evaluate(
 	c.isCancelledAfter(int(allowed - work.rowsLeft))
 	if isForAllVersions {
 		if r.effects == nil {
-			r.effects = map[int32]hooktype.Effect{}
+			r.effects = map[int32]tooling.Effect{}
 		}
 		r.effects[version.key] = effect
 	}

@@ -6,8 +6,8 @@ import (
 
 	"conclave/engine/cycles"
 	"conclave/engine/internal/base"
-	"conclave/internal/protocol/keyspan"
-	"conclave/internal/protocol/timestamp"
+	"conclave/engine/protocol/keyspan"
+	"conclave/engine/protocol/timestamp"
 )
 
 // edgeOf returns the edge of a step.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"conclave/engine/cycles"
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // An entry of a SQL index lacks most columns of its row, so a filter cannot judge the entry itself.
@@ -30,7 +30,7 @@ type entryRead struct {
 
 // rowOf returns the row that a key points to, if filter knows the key as an index entry.
 func (c *Checker) rowOf(filter Filter, key int32) (row int32, isEntry bool) {
-	index, hasIndex := filter.(hooktype.IndexFilter)
+	index, hasIndex := filter.(tooling.IndexFilter)
 	if !hasIndex {
 		return 0, false
 	}

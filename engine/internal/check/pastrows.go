@@ -5,10 +5,10 @@ import (
 	"slices"
 	"sort"
 
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
-// pastRows implements hooktype.Rows from the version chains. Here a statement has read at 5, and is
+// pastRows implements tooling.Rows from the version chains. Here a statement has read at 5, and is
 // evaluated with the version of row that T8 wrote:
 //
 //	            3     5     7     8     9
@@ -65,14 +65,14 @@ func (r *pastRows) setVersion(version chainPosition) {
 	r.isEarlier = version.at < seen
 }
 
-// Spend implements hooktype.Rows.
+// Spend implements tooling.Rows.
 func (r *pastRows) Spend(rows int) bool {
 	r.work.rowsLeft -= int64(rows)
 	return r.work.rowsLeft >= 0
 }
 
-// WithVersion implements hooktype.Rows.
-func (r *pastRows) WithVersion(value string) hooktype.Rows {
+// WithVersion implements tooling.Rows.
+func (r *pastRows) WithVersion(value string) tooling.Rows {
 	rows := *r
 	key := r.version.key
 	chain := r.c.chain(key)
@@ -86,8 +86,8 @@ func (r *pastRows) WithVersion(value string) hooktype.Rows {
 	return &rows
 }
 
-// Read implements hooktype.Rows.
-func (r *pastRows) Read(span hooktype.Span, limit int) (pairs []hooktype.Pair, isKnown bool) {
+// Read implements tooling.Rows.
+func (r *pastRows) Read(span tooling.Span, limit int) (pairs []tooling.Pair, isKnown bool) {
 	if r.ts == 0 || (r.c.partial && !r.c.hasFinalState(span)) {
 		return nil, false
 	}
@@ -100,7 +100,7 @@ func (r *pastRows) Read(span hooktype.Span, limit int) (pairs []hooktype.Pair, i
 		if value == nil {
 			continue
 		}
-		pairs = append(pairs, hooktype.Pair{Key: key, Value: *value})
+		pairs = append(pairs, tooling.Pair{Key: key, Value: *value})
 		if len(pairs) == limit {
 			_, to = r.c.keysIn(&Range{Lo: span.From, Hi: key + "\x00"})
 			break
@@ -179,9 +179,9 @@ func (r *pastRows) positionIn(chain []chainEntry) int32 {
 	return int32(at)
 }
 
-// Concurrent implements hooktype.Rows.
-func (r *pastRows) Concurrent() iter.Seq[hooktype.Rows] {
-	return func(yield func(hooktype.Rows) bool) {
+// Concurrent implements tooling.Rows.
+func (r *pastRows) Concurrent() iter.Seq[tooling.Rows] {
+	return func(yield func(tooling.Rows) bool) {
 		rest := r.concurrentInterval()
 		for n := 0; r.ts != 0; n++ {
 			rows := *r
@@ -269,7 +269,7 @@ func (c *Checker) endOf(t int32) uint64 {
 }
 
 // hasFinalState reports whether the final state has all keys of a span.
-func (c *Checker) hasFinalState(span hooktype.Span) bool {
+func (c *Checker) hasFinalState(span tooling.Span) bool {
 	for key := span.From; ; {
 		r := c.rangeOf(key)
 		if r == nil || r.Down {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // rowsAt returns the rows of a snapshot, with the version of the first key that it has.
@@ -37,14 +37,14 @@ func TestPastRowsHaveTheSnapshot(t *testing.T) {
 			snapshot, limit := 1+r.Uint64N(2*numTxns), r.IntN(4)
 			first := r.IntN(numKeys)
 			keys := h.keys[first : first+1+r.IntN(numKeys-first)]
-			var want []hooktype.Pair
+			var want []tooling.Pair
 			for _, key := range keys {
 				item, exists := h.visibleAt(new(Txn), key, snapshot)
 				if exists && !item.None && (limit == 0 || len(want) < limit) {
-					want = append(want, hooktype.Pair{Key: key, Value: item.Value})
+					want = append(want, tooling.Pair{Key: key, Value: item.Value})
 				}
 			}
-			span := hooktype.Span{From: keys[0], To: keys[len(keys)-1] + "\x00"}
+			span := tooling.Span{From: keys[0], To: keys[len(keys)-1] + "\x00"}
 			got, isKnown := rowsAt(c, snapshot, maxEvaluationRows).Read(span, limit)
 			if !isKnown || !slices.Equal(got, want) {
 				t.Fatalf("seed %d: %v at %d has %v, want %v", seed, span, snapshot, got, want)
@@ -63,7 +63,7 @@ func TestPastRowsSkipKeysWithoutValues(t *testing.T) {
 	}
 	c := valuesChecker(&h.History)
 	snapshot := h.Txns[numJobs].Commit
-	all := hooktype.Span{From: "k", To: "l"}
+	all := tooling.Span{From: "k", To: "l"}
 	if pairs, isKnown := rowsAt(c, snapshot, 50).Read(all, 0); !isKnown || len(pairs) != 1 {
 		t.Errorf("with a budget of 50 rows: %v, known: %v", pairs, isKnown)
 	}

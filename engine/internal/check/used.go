@@ -4,11 +4,11 @@ import (
 	"slices"
 	"sort"
 
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // A SQL statement reads keys in pages, and a LIMIT can end it in the middle of one. The history has
-// the whole page, as the trace does. The read's hooktype.PartialRead says which keys the statement
+// the whole page, as the trace does. The read's tooling.PartialRead says which keys the statement
 // has not used, and no dependency involves those.
 
 // UsedReads returns h with UsedOps in place of each transaction's operations. h is not modified.
@@ -24,7 +24,7 @@ func UsedReads(h *History) *History {
 // HasPartialRead reports whether UsedOps can change a list of operations.
 func HasPartialRead(ops []Op) bool {
 	for i := range ops {
-		if _, isPartial := ops[i].Filter.(*hooktype.PartialRead); isPartial {
+		if _, isPartial := ops[i].Filter.(*tooling.PartialRead); isPartial {
 			return true
 		}
 	}
@@ -39,7 +39,7 @@ func UsedOps(ops []Op) []Op {
 	}
 	used := make([]Op, 0, len(ops))
 	for _, o := range ops {
-		partial, isPartial := o.Filter.(*hooktype.PartialRead)
+		partial, isPartial := o.Filter.(*tooling.PartialRead)
 		if !isPartial {
 			used = append(used, o)
 			continue
@@ -55,7 +55,7 @@ func UsedOps(ops []Op) []Op {
 }
 
 // appendUsedScans appends a scan for each part of a scan that lies between the unused spans.
-func appendUsedScans(ops []Op, scan Op, unused []hooktype.Span) []Op {
+func appendUsedScans(ops []Op, scan Op, unused []tooling.Span) []Op {
 	rest := *scan.Range
 	for _, span := range spansFrom(unused, rest.Lo) {
 		if rest.Lo < span.From {
@@ -73,7 +73,7 @@ func appendUsedScans(ops []Op, scan Op, unused []hooktype.Span) []Op {
 }
 
 // spansFrom returns those of some sorted spans that contain key or follow it.
-func spansFrom(spans []hooktype.Span, key string) []hooktype.Span {
+func spansFrom(spans []tooling.Span, key string) []tooling.Span {
 	return spans[sort.Search(len(spans), func(i int) bool { return spans[i].To > key }):]
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // UsedOps keeps exactly the keys outside the unused spans, with their results and their filter.
@@ -18,7 +18,7 @@ func TestUsedOps(t *testing.T) {
 	}
 	r := rand.New(rand.NewPCG(1, 0))
 	for range 300 {
-		partial := &hooktype.PartialRead{Filter: oddValues{}}
+		partial := &tooling.PartialRead{Filter: oddValues{}}
 		first, point := r.IntN(numKeys), r.IntN(numKeys)
 		end := first + 1 + r.IntN(numKeys-first)
 		var want []string
@@ -34,7 +34,7 @@ func TestUsedOps(t *testing.T) {
 			case n > 0 && partial.Unused[n-1].To == h.keys[key] && r.IntN(2) == 0:
 				partial.Unused[n-1].To = h.keys[key+1]
 			default:
-				partial.Unused = append(partial.Unused, hooktype.Span{From: h.keys[key], To: h.keys[key+1]})
+				partial.Unused = append(partial.Unused, tooling.Span{From: h.keys[key], To: h.keys[key+1]})
 			}
 		}
 		reader := &Txn{ID: 2, Start: writer.Commit + 1}

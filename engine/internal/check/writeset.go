@@ -5,7 +5,7 @@ import (
 	"sort"
 	"strings"
 
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // WriteSet has the uncommitted writes that a read of their own transaction sees.
@@ -67,13 +67,13 @@ func (s WriteSet) firstKey(from, to string) string {
 // AfterUndoneWrites returns the filter of a read that has seen writes which ROLLBACK TO removes
 // from the history. Its Evaluator still sees them.
 func AfterUndoneWrites(filter Filter, undone WriteSet) Filter {
-	evaluator := hooktype.EvaluatorOf(filter)
+	evaluator := tooling.EvaluatorOf(filter)
 	if evaluator == nil {
 		return filter
 	}
-	if partial, isPartial := filter.(*hooktype.PartialRead); isPartial {
+	if partial, isPartial := filter.(*tooling.PartialRead); isPartial {
 		inner := AfterUndoneWrites(partial.Filter, undone)
-		return &hooktype.PartialRead{Filter: inner, Unused: partial.Unused}
+		return &tooling.PartialRead{Filter: inner, Unused: partial.Unused}
 	}
 	return &undoneFilter{filter, undoneEvaluator{evaluator, undone}}
 }
@@ -83,26 +83,26 @@ type undoneFilter struct {
 	evaluator undoneEvaluator
 }
 
-// Evaluator implements hooktype.EvaluatingFilter.
-func (f *undoneFilter) Evaluator() hooktype.Evaluator { return &f.evaluator }
+// Evaluator implements tooling.EvaluatingFilter.
+func (f *undoneFilter) Evaluator() tooling.Evaluator { return &f.evaluator }
 
-// RowOf implements hooktype.IndexFilter.
+// RowOf implements tooling.IndexFilter.
 func (f *undoneFilter) RowOf(entry string) (rowKey string, isEntry bool) {
-	if index, hasIndex := f.Filter.(hooktype.IndexFilter); hasIndex {
+	if index, hasIndex := f.Filter.(tooling.IndexFilter); hasIndex {
 		return index.RowOf(entry)
 	}
 	return "", false
 }
 
 type undoneEvaluator struct {
-	hooktype.Evaluator
+	tooling.Evaluator
 	undone WriteSet
 }
 
-// Evaluate implements hooktype.Evaluator.
+// Evaluate implements tooling.Evaluator.
 func (e *undoneEvaluator) Evaluate(
-	key string, read, other *string, rows hooktype.Rows,
-) (effect hooktype.Effect, isForAllVersions bool) {
+	key string, read, other *string, rows tooling.Rows,
+) (effect tooling.Effect, isForAllVersions bool) {
 	extended := *rows.(*pastRows)
 	extended.ownWrites = append(slices.Clip(extended.ownWrites), e.undone)
 	return e.Evaluator.Evaluate(key, read, other, &extended)

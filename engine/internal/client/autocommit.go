@@ -8,9 +8,8 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/txn"
+	"conclave/engine/operation"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/autocommit"
-	"conclave/internal/engineapi/operation"
 )
 
 // autoStatement is a statement that runs in its own transaction, in three steps: begin, the
@@ -140,7 +139,7 @@ func (c *Clients) handleAutocommitReply(t *Txn, tk *Ticket, reply *txn.Reply) {
 		c.sched.Defer(tk)
 		return
 	// Next starts another attempt. Under wait-die it would meet the same holder, and die at once.
-	case isRetryable(code) && a.attempts < autocommit.MaxAttempts &&
+	case isRetryable(code) && a.attempts < operation.MaxAutocommitAttempts &&
 		reply.Failure.Policy != base.WaitDie:
 		a.opResult, a.committing = view.Result{}, false
 		c.recordOutcome(t, reply)
@@ -176,6 +175,6 @@ func isRetryable(code msg.Code) bool {
 // client is gone.
 func (tk *Ticket) DisableRetry() {
 	if tk.auto != nil {
-		tk.auto.attempts = autocommit.MaxAttempts
+		tk.auto.attempts = operation.MaxAutocommitAttempts
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"conclave/engine/internal/history"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/txn"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/protocol/repair"
 )
 
 // preparedIndex finds the transactions of PREPARE name by their name, as the records of an external

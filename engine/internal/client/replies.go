@@ -7,8 +7,8 @@ import (
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/txn"
+	"conclave/engine/operation"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/operation"
 )
 
 // This file implements node.Client: it turns what coordinators report into results and history

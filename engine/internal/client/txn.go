@@ -9,8 +9,8 @@ import (
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/txn"
+	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
-	"conclave/internal/protocol/timestamp"
 )
 
 // Options configures a transaction. The fields are documented at engine.TxnOptions.

@@ -11,11 +11,11 @@ import (
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/participant"
 	"conclave/engine/internal/txn"
+	"conclave/engine/operation"
+	"conclave/engine/protocol"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/autocommit"
-	"conclave/internal/protocol"
-	"conclave/internal/protocol/repair"
-	"conclave/internal/text/excerpt"
+	"conclave/util/text/excerpt"
 )
 
 // ErrRolledBack is the result of a statement whose transaction was rolled back while it waited.
@@ -193,7 +193,7 @@ func (b Builder) Symptom(reason msg.Reason) (e *view.Error, stated repair.Kind) 
 		b.setMessage(e, "%s", b.describeLockingConflict(reason))
 	}
 	if reason.Code == msg.VotedNo {
-		e.Cause = autocommit.ErrVotedNo
+		e.Cause = operation.ErrVotedNo
 	}
 	// Range is set only if a range did not reply in time, or could not be reached.
 	switch {

@@ -10,10 +10,10 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/txn"
+	"conclave/engine/operation"
+	"conclave/engine/protocol"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/operation"
-	"conclave/internal/protocol"
-	"conclave/internal/protocol/repair"
 )
 
 // Diagnose appends to the error of a failed operation the faults that are in its way, and their

@@ -5,8 +5,8 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/protocol/repair"
 )
 
 // setRangeTimeout sets a message that explains why a replicated range has not replied. It returns

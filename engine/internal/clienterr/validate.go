@@ -1,9 +1,9 @@
 package clienterr
 
 import (
+	"conclave/engine/operation"
+	"conclave/engine/tooling"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/engineapi/operation"
 )
 
 // Size limits, in bytes.
@@ -74,7 +74,7 @@ func checkLockOptions(op *view.Op, readOnly bool) error {
 // CheckOp validates op, independently of what its transaction has done so far.
 func CheckOp(op *view.Op, readOnly bool) error {
 	// As in PostgreSQL, a read-only transaction may lock a table (rule L18 in protocol.md).
-	if readOnly && op.Kind == view.OpLock && op.Filter == (hooktype.TableLock{}) {
+	if readOnly && op.Kind == view.OpLock && op.Filter == (tooling.TableLock{}) {
 		readOnly = false
 	}
 	if op.Lock != 0 || op.IfLocked != 0 {

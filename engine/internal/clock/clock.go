@@ -18,7 +18,7 @@ package clock
 import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/mutant"
-	"conclave/internal/protocol/timestamp"
+	"conclave/engine/protocol/timestamp"
 )
 
 // Reading is the value of a physical or hybrid clock, in microseconds.

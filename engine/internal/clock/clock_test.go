@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"conclave/engine/internal/base"
-	"conclave/internal/protocol/timestamp"
+	"conclave/engine/protocol/timestamp"
 )
 
 const us = base.Microsecond

@@ -3,7 +3,7 @@ package clock
 import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/mutant"
-	"conclave/internal/protocol/timestamp"
+	"conclave/engine/protocol/timestamp"
 )
 
 // Source allocates timestamps from the nodes' clocks, in place of the oracle's counter.

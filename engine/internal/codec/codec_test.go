@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"conclave/engine/internal/base"
-	"conclave/internal/testutil/fuzzseed"
+	"conclave/util/testutil/fuzzseed"
 )
 
 // sample has a field of every type that can be encoded.

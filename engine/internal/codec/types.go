@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"conclave/engine/internal/base"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // This file encodes the types of package base. Lists are written in the given order; the caller

@@ -3,6 +3,7 @@ package commit
 import (
 	"slices"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
@@ -10,7 +11,6 @@ import (
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // anchored is two-phase commit over replicated ranges (rule Q7 in protocol.md). The

@@ -1,6 +1,7 @@
 package commit
 
 import (
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
@@ -8,9 +9,8 @@ import (
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
+	"conclave/engine/protocol"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/protocol"
 )
 
 // basic is two-phase commit as the textbooks first teach it, also called presumed nothing

@@ -1,10 +1,10 @@
 package commit
 
 import (
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/txn"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // commitWait reports whether the commit timestamp has certainly passed in true time, and sets a

@@ -1,14 +1,14 @@
 package commit
 
 import (
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/protocol"
-	"conclave/internal/protocol/timestamp"
+	"conclave/engine/protocol"
+	"conclave/engine/protocol/timestamp"
 )
 
 // Coordinator is the state of one transaction on its coordinating node: the client's statements

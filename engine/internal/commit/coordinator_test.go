@@ -8,8 +8,8 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/txn"
+	"conclave/engine/protocol"
 	"conclave/engine/view"
-	"conclave/internal/protocol"
 )
 
 // sent returns the messages of type M in l, and empties l.

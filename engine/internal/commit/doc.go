@@ -14,7 +14,7 @@
 //
 // SET protocol replaces twophase.go by basic.go, threephase.go or none.go. Replicated ranges use
 // anchored.go, and PREPARE name uses named.go. A new protocol needs a file like these, a row in the
-// table of protocol.go, and a descriptor in conclave/internal/protocol.
+// table of protocol.go, and a descriptor in conclave/engine/protocol.
 //
 // The default is two-phase commit with presumed abort (Mohan, Lindsay and Obermarck 1986):
 //

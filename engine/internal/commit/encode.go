@@ -6,7 +6,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/txn"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 var errState = errors.New("commit: malformed coordinator state")

@@ -15,7 +15,7 @@ import (
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
-	"conclave/internal/testutil/fuzzseed"
+	"conclave/util/testutil/fuzzseed"
 )
 
 func newList() *effect.List {

@@ -1,15 +1,15 @@
 package commit
 
 import (
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
+	"conclave/engine/protocol"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/protocol"
 )
 
 // named is two-phase commit in which a client makes the decision: a prepared transaction in the

@@ -1,12 +1,12 @@
 package commit
 
 import (
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // none commits without an atomic commit protocol. Each participant commits its part in one phase,

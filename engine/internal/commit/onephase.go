@@ -1,15 +1,15 @@
 package commit
 
 import (
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/txn"
+	"conclave/engine/protocol"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/protocol"
 )
 
 // onePhase commits a transaction that is confined to one range, whose participant makes the

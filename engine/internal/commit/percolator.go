@@ -2,7 +2,7 @@ package commit
 
 import (
 	"conclave/engine/internal/msg"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // Percolator (Peng and Dabek 2010, §2.2) commits as type anchored does, with or without replicas

@@ -7,7 +7,7 @@ import (
 	"conclave/engine/internal/independent"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/txn"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // Protocol is the coordinator's side of a commit protocol. From COMMIT on it sends the requests,

@@ -11,9 +11,9 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/txn"
+	"conclave/engine/protocol"
 	"conclave/engine/view"
-	"conclave/internal/protocol"
-	"conclave/internal/testutil/rulefile"
+	"conclave/util/testutil/rulefile"
 )
 
 func TestRules(t *testing.T) {

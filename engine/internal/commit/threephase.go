@@ -1,12 +1,12 @@
 package commit
 
 import (
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // threePhase is three-phase commit (Skeen 1981). It adds a PreCommit round between the votes

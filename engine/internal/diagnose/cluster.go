@@ -7,11 +7,11 @@ package diagnose
 import (
 	"strconv"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/sim"
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/protocol/repair"
+	"conclave/engine/protocol/repair"
 )
 
 // cluster implements repair.Cluster.

@@ -6,7 +6,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/clock"
 	"conclave/engine/internal/node"
-	"conclave/internal/protocol/repair"
+	"conclave/engine/protocol/repair"
 )
 
 // A range can lack a leader although a quorum of its replicas is up and connected. Fast clocks and

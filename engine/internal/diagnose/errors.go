@@ -6,8 +6,8 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/node"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/protocol/repair"
 )
 
 // Explain completes an error whose message is a symptom, and returns it. stated is the kind of

@@ -9,7 +9,7 @@ import (
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/participant"
 	"conclave/engine/internal/sim"
-	"conclave/internal/protocol/repair"
+	"conclave/engine/protocol/repair"
 )
 
 // PlanForDoubt returns what keeps the range of a key from learning the outcome of a transaction

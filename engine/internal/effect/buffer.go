@@ -3,10 +3,10 @@ package effect
 import (
 	"slices"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/wal"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // buffer is the Sink that stores a step's effects (a state machine's sends, log appends and timers)

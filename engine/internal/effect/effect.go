@@ -1,6 +1,7 @@
 package effect
 
 import (
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/clock"
 	"conclave/engine/internal/msg"
@@ -8,7 +9,6 @@ import (
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // Coordinators, participants and Raft replicas are state machines without I/O. In a step, one of

@@ -5,11 +5,11 @@ import (
 	"strconv"
 	"strings"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // Event is an entry of the trace. Its payload is a message, a WAL record or facts.

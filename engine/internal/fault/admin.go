@@ -9,8 +9,8 @@ import (
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/wal"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/protocol/repair"
 )
 
 // members returns the committed Raft configuration of a range. A range that is not a Raft group has

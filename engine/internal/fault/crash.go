@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/diagnose"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // Kill crashes a node now.

@@ -12,8 +12,8 @@ import (
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/scheduler"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/protocol/repair"
 )
 
 // Split splits the range that contains key at key. The right half goes to node to, or stays in

@@ -3,12 +3,12 @@ package history
 import (
 	"math"
 
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // Coverage returns what a check of the history cannot see. It reads the history only if a range
 // is down.
-func (st *Store) Coverage() (coverage hooktype.Coverage) {
+func (st *Store) Coverage() (coverage tooling.Coverage) {
 	if st.recorder == nil {
 		return coverage
 	}
@@ -36,13 +36,13 @@ func (st *Store) hasDownRange() bool {
 }
 
 // Invariants returns the state of each invariant after all durable commits, reported or not.
-func (st *Store) Invariants() (list []hooktype.InvariantState) {
+func (st *Store) Invariants() (list []tooling.InvariantState) {
 	if st.invariants == nil {
 		return nil
 	}
 	st.catchUp()
 	for _, monitor := range st.invariants.monitors {
-		state := hooktype.InvariantState{Name: monitor.Name, Want: monitor.Sum}
+		state := tooling.InvariantState{Name: monitor.Name, Want: monitor.Sum}
 		state.Sum, state.BadKey, state.Holds = monitor.SumAt(math.MaxUint64)
 		list = append(list, state)
 	}

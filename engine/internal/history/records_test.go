@@ -11,7 +11,7 @@ import (
 	"conclave/engine/internal/check"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // storeWithRecords returns a store whose nodes have logged records of T1, and whose client has no

@@ -4,8 +4,8 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/check"
 	"conclave/engine/internal/diagnose"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/protocol/repair"
 )
 
 // The history of a cluster that was recovered from its data folder starts from the recovered

@@ -5,7 +5,7 @@ import (
 
 	"conclave/engine/internal/check"
 	"conclave/engine/internal/trace"
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // Snapshot is a copy of a history that shares no mutable memory with its cluster, so it can be
@@ -53,10 +53,10 @@ func (st *Store) Snapshot() *Snapshot {
 	return s
 }
 
-// hasEvaluator reports whether the filter of any read has a hooktype.Evaluator.
+// hasEvaluator reports whether the filter of any read has a tooling.Evaluator.
 func (r *recorder) hasEvaluator() bool {
-	isInRefs := func(refs opRefs) bool { return hooktype.EvaluatorOf(refs.filter) != nil }
-	isInOp := func(op check.Op) bool { return hooktype.EvaluatorOf(op.Filter) != nil }
+	isInRefs := func(refs opRefs) bool { return tooling.EvaluatorOf(refs.filter) != nil }
+	isInOp := func(op check.Op) bool { return tooling.EvaluatorOf(op.Filter) != nil }
 	isInTxn := func(t check.Txn) bool { return slices.ContainsFunc(t.Ops, isInOp) }
 	return slices.ContainsFunc(r.chunks, func(c *chunk) bool {
 		return slices.ContainsFunc(c.refs, isInRefs) || slices.ContainsFunc(c.live, isInTxn)
@@ -64,7 +64,7 @@ func (r *recorder) hasEvaluator() bool {
 }
 
 // recentVersions is a sink that skips the versions of the transactions before first. The checker
-// needs those only for a hooktype.Evaluator.
+// needs those only for a tooling.Evaluator.
 type recentVersions struct {
 	historyBuilder
 	first uint64
@@ -114,9 +114,9 @@ func (f lockedFilter) Matters(key string, read, other *string) bool {
 	return f.Filter.Matters(key, read, other)
 }
 
-// RowOf implements hooktype.IndexFilter.
+// RowOf implements tooling.IndexFilter.
 func (f lockedFilter) RowOf(entry string) (rowKey string, isEntry bool) {
-	index, hasIndex := f.Filter.(hooktype.IndexFilter)
+	index, hasIndex := f.Filter.(tooling.IndexFilter)
 	if !hasIndex {
 		return "", false
 	}
@@ -125,11 +125,11 @@ func (f lockedFilter) RowOf(entry string) (rowKey string, isEntry bool) {
 	return index.RowOf(entry)
 }
 
-// Evaluator implements hooktype.EvaluatingFilter.
-func (f lockedFilter) Evaluator() hooktype.Evaluator {
+// Evaluator implements tooling.EvaluatingFilter.
+func (f lockedFilter) Evaluator() tooling.Evaluator {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if evaluator := hooktype.EvaluatorOf(f.Filter); evaluator != nil {
+	if evaluator := tooling.EvaluatorOf(f.Filter); evaluator != nil {
 		return lockedEvaluator{evaluator, f.mu}
 	}
 	return nil
@@ -137,13 +137,13 @@ func (f lockedFilter) Evaluator() hooktype.Evaluator {
 
 // lockedEvaluator evaluates with a mutex held.
 type lockedEvaluator struct {
-	hooktype.Evaluator
+	tooling.Evaluator
 	mu Locker
 }
 
 func (e lockedEvaluator) Evaluate(
-	key string, read, other *string, rows hooktype.Rows,
-) (effect hooktype.Effect, isForAllVersions bool) {
+	key string, read, other *string, rows tooling.Rows,
+) (effect tooling.Effect, isForAllVersions bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.Evaluator.Evaluate(key, read, other, rows)

@@ -9,8 +9,8 @@ import (
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/txn"
+	"conclave/engine/operation"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/operation"
 )
 
 // recorder records the operations and results that clients see.

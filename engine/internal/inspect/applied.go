@@ -7,8 +7,8 @@ import (
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/participant"
 	"conclave/engine/internal/scheduler"
+	"conclave/engine/tooling"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/hooktype"
 )
 
 // appliedStates returns the participants that serve on n, and then the state of its other replicas.
@@ -47,10 +47,10 @@ func ReplicaSummary(
 }
 
 // Progress returns the state of a transaction on each node.
-func Progress(sched *scheduler.Scheduler, txn uint64) hooktype.ProgressByNode {
-	byNode := hooktype.ProgressByNode{}
+func Progress(sched *scheduler.Scheduler, txn uint64) tooling.ProgressByNode {
+	byNode := tooling.ProgressByNode{}
 	for _, n := range sched.World.Members() {
-		byRange := map[string]hooktype.Progress{}
+		byRange := map[string]tooling.Progress{}
 		for _, r := range appliedStates(sched, n) {
 			byRange[r.ID.String()] = progressOf(r, base.TxnID(txn))
 		}
@@ -59,23 +59,23 @@ func Progress(sched *scheduler.Scheduler, txn uint64) hooktype.ProgressByNode {
 	return byNode
 }
 
-func progressOf(r *participant.Participant, id base.TxnID) hooktype.Progress {
+func progressOf(r *participant.Participant, id base.TxnID) tooling.Progress {
 	_, isInDoubt := r.FindInDoubt(id)
 	_, isCommitted, isKnown := r.Outcome(id)
 	isHeuristic, _ := r.Heuristic(id)
 	switch {
 	case r.HasInheritedHeuristic(id):
-		return hooktype.NoProgress
+		return tooling.NoProgress
 	case isHeuristic && isCommitted:
-		return hooktype.HeuristicCommit
+		return tooling.HeuristicCommit
 	case isHeuristic:
-		return hooktype.HeuristicAbort
+		return tooling.HeuristicAbort
 	case isInDoubt:
-		return hooktype.Prepared
+		return tooling.Prepared
 	case isCommitted:
-		return hooktype.Committed
+		return tooling.Committed
 	case isKnown:
-		return hooktype.Aborted
+		return tooling.Aborted
 	}
-	return hooktype.NoProgress
+	return tooling.NoProgress
 }

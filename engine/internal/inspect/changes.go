@@ -12,8 +12,8 @@ import (
 	"conclave/engine/internal/participant"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/sim"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/protocol/repair"
 )
 
 // Changes returns the committed writes under prefix with timestamps above after. The list is

@@ -7,9 +7,9 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/enginetest"
+	"conclave/engine/protocol"
+	"conclave/engine/tooling"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/protocol"
 )
 
 // pauseCommit pauses a commit of bob and zoe when its coordinator n2 reaches a crash point.
@@ -76,7 +76,7 @@ func TestVerdictIgnoresACorruptCommit(t *testing.T) {
 
 // A heuristic decision at the range with the transaction record is not the outcome (rule D7).
 func TestVerdictIgnoresAHeuristicDecision(t *testing.T) {
-	for commit, progress := range map[bool]hooktype.Progress{true: hooktype.HeuristicCommit, false: hooktype.HeuristicAbort} {
+	for commit, progress := range map[bool]tooling.Progress{true: tooling.HeuristicCommit, false: tooling.HeuristicAbort} {
 		c := enginetest.Cluster(t, engine.Options{Settings: engine.Settings{Protocol: engine.Percolator}})
 		pauseCommit(t, c, "votes.in", false)
 		enginetest.Must(t, errors.Join(c.Kill("n2"), c.Resolve(1, commit, "n1")))

@@ -9,8 +9,8 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/raft"
 	"conclave/engine/internal/wal"
+	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
-	"conclave/internal/protocol/timestamp"
 )
 
 // maxPayloadItems is the largest number of writes, and of reads, that a payload lists.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/inspect"
@@ -14,7 +15,6 @@ import (
 	"conclave/engine/internal/trace"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 var (

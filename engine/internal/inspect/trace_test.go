@@ -17,8 +17,8 @@ import (
 	"conclave/engine/internal/trace"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
+	"conclave/engine/protocol"
 	"conclave/engine/view"
-	"conclave/internal/protocol"
 )
 
 // handTrace is a trace without a cluster, to which a test adds the events.

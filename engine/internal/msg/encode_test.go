@@ -16,8 +16,8 @@ import (
 	_ "conclave/engine/enginetest/steady" // fixes the seed of rapid
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
-	"conclave/internal/protocol"
-	"conclave/internal/testutil/fuzzseed"
+	"conclave/engine/protocol"
+	"conclave/util/testutil/fuzzseed"
 )
 
 // Every type in the package that has a Kind method must have an encoding.

@@ -1,8 +1,8 @@
 package msg
 
 import (
+	"conclave/engine/operation"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/operation"
 )
 
 // String returns the code as the trace prints it. Scripts and checkers compare these strings.

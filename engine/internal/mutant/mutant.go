@@ -12,7 +12,7 @@
 // A mutant must not affect the observers. In particular, it must not change the canonical encoding
 // by which the model checker tells states apart.
 //
-// The tests of repl/fuzz and repl/explore detect the mutants, and those of package wal detect
+// The tests of internal/fuzz and repl/explore detect the mutants, and those of package wal detect
 // mutants 13 and 14.
 package mutant
 

@@ -10,7 +10,7 @@ import (
 	"conclave/engine/internal/client"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/view"
-	"conclave/internal/osfile/signals"
+	"conclave/util/osfile/signals"
 )
 
 // Mutex is the lock of a cluster.

@@ -12,7 +12,7 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
-	"conclave/internal/testutil/fuzzseed"
+	"conclave/util/testutil/fuzzseed"
 )
 
 func put(ts base.TS, data string) base.Version {

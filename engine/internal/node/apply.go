@@ -3,12 +3,12 @@ package node
 import (
 	"slices"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/sim"
 	"conclave/engine/internal/wal"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // A state machine (participant, Raft replica or coordinator) performs no I/O. Each of its steps

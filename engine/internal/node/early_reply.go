@@ -6,7 +6,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/wal"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // A participant's messages normally wait for all its earlier records (rule W4 in protocol.md).

@@ -9,7 +9,7 @@ import (
 	"conclave/engine/internal/oracle"
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/wal"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // On real files, a reply leaves before a sync only if it stays true without the record (rule W4).

@@ -5,7 +5,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/sim"
 	"conclave/engine/internal/txn"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // staysUp reports whether a node is up and cannot crash, according to the Reductions.

@@ -7,13 +7,13 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/participant"
 	"conclave/engine/internal/sim"
+	"conclave/engine/tooling"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/hooktype"
 )
 
 // Pending describes the events and timers that are left.
-func (w *World) Pending() hooktype.Pending {
-	p := hooktype.Pending{IsMidEvent: w.AtStop(), HasEvents: w.Paused() || !w.Sim.Idle()}
+func (w *World) Pending() tooling.Pending {
+	p := tooling.Pending{IsMidEvent: w.AtStop(), HasEvents: w.Paused() || !w.Sim.Idle()}
 	if at := w.points.stoppedAt; p.IsMidEvent && w.exec.hasFrameOn(w.Nodes[at.Node]) {
 		p.Node, p.Point = at.Node.String(), at.Point.String()
 	}
@@ -30,24 +30,24 @@ func (w *World) Pending() hooktype.Pending {
 
 // timerPurposes has the usual purpose of the timers of each setting.
 var timerPurposes = [effect.NumTimeouts]string{
-	effect.VoteTimeout: hooktype.VoteTimeout,
-	effect.Inquiry:     hooktype.Inquiry,
-	effect.LockLease:   hooktype.LockLease,
-	effect.LockTimeout: hooktype.LockTimeout,
-	effect.LockTTL:     hooktype.LockTTL,
-	effect.Election:    hooktype.Election,
-	effect.LeaderLease: hooktype.LeaderLease,
-	effect.MaxOffset:   hooktype.CommitWait,
+	effect.VoteTimeout: tooling.VoteTimeout,
+	effect.Inquiry:     tooling.Inquiry,
+	effect.LockLease:   tooling.LockLease,
+	effect.LockTimeout: tooling.LockTimeout,
+	effect.LockTTL:     tooling.LockTTL,
+	effect.Election:    tooling.Election,
+	effect.LeaderLease: tooling.LeaderLease,
+	effect.MaxOffset:   tooling.CommitWait,
 }
 
 // describeTimer names a timer. It counts as needed if the model checker would fire it (see
 // EnabledTimers), and also if it retries a node that cannot be reached.
 func (w *World) describeTimer(
 	e *sim.Event, inFlight []exchange, isDeadlocked func(base.TxnID) bool,
-) hooktype.Timer {
-	t := hooktype.Timer{Deadline: int64(e.At), IsNeeded: true}
+) tooling.Timer {
+	t := tooling.Timer{Deadline: int64(e.At), IsNeeded: true}
 	if e.To == 0 {
-		t.Purpose = hooktype.AdminTimeout
+		t.Purpose = tooling.AdminTimeout
 		return t
 	}
 	h, name := e.Owner.(*host), timerName(e)
@@ -59,19 +59,19 @@ func (w *World) describeTimer(
 	case name.Timeout == effect.Election, name.Timeout == effect.LeaderLease:
 		t.Txn, t.Range = 0, base.RangeID(name.Txn).String()
 		if name.Timeout == effect.Election && h.replica.Raft.IsLeader() {
-			t.Purpose = hooktype.Heartbeat
+			t.Purpose = tooling.Heartbeat
 		}
 	case name.Timeout == effect.MaxOffset: // only time ends a commit wait
 	case h.coordinator != nil:
 		t.IsNeeded = w.replyLost(h.coordinator, e, inFlight, isDeadlocked) ||
 			w.awaitsFaultyLink(h.coordinator, e)
 		if name.Timeout == effect.Inquiry {
-			t.Purpose = hooktype.Resend
+			t.Purpose = tooling.Resend
 			t.IsNeeded = t.IsNeeded || h.coordinator.IsRetransmitting() && len(inFlight) == 0
 		}
 	case h.participant == nil: // a router's request to the directory
 	case e.TimerKind == participant.TimerNotify, e.TimerKind == participant.TimerForward:
-		t.Purpose = hooktype.Resend
+		t.Purpose = tooling.Resend
 		t.IsNeeded = len(inFlight) == 0
 	default:
 		known := w.clusterView(h, name.Txn, inFlight)
@@ -81,9 +81,9 @@ func (w *World) describeTimer(
 		}
 		t.IsNeeded = h.participant.TimerIsNeeded(e.TimerKind, name.Txn, known)
 		if name.Timeout == effect.Inquiry && doubt.Stage == view.StageAskingCoordinator {
-			t.Purpose = hooktype.ReplyTimeout
+			t.Purpose = tooling.ReplyTimeout
 		} else if name.Timeout == effect.Inquiry && doubt.InquiryPending {
-			t.Purpose = hooktype.PeerTimeout
+			t.Purpose = tooling.PeerTimeout
 		}
 	}
 	return t

@@ -3,9 +3,9 @@ package node
 import (
 	"slices"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // points holds the armed crash points and breakpoints. A crash point is a named place in a

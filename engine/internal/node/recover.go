@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
@@ -13,7 +14,6 @@ import (
 	"conclave/engine/internal/participant"
 	"conclave/engine/internal/replication"
 	"conclave/engine/internal/wal"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // maxRestarts is the number of START records in the WAL at which recovery takes a checkpoint (rule

@@ -3,9 +3,9 @@ package node
 import (
 	"slices"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // One event can receive the last vote, force the commit record and send the decision. STEP POINT

@@ -1,9 +1,9 @@
 package node
 
 import (
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // A record is durable once a sync of the node's disk has covered it. At most one sync is in flight

@@ -1,13 +1,13 @@
 package node
 
 import (
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/trace"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // The functions in this file add events to the trace. None is recorded if World.Recorder is nil.

@@ -3,14 +3,14 @@ package node
 import (
 	"cmp"
 
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // DefaultTuning is the tuning of a new World. Only enginetest.WithoutFastPath changes it.
-var DefaultTuning hooktype.Tuning
+var DefaultTuning tooling.Tuning
 
 // Tune replaces the options that users cannot set.
-func (w *World) Tune(t hooktype.Tuning) {
+func (w *World) Tune(t tooling.Tuning) {
 	w.tuning = t
 	for _, n := range w.Nodes[1:] {
 		if n.log != nil {

@@ -7,7 +7,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/oracle"
 	"conclave/engine/internal/ranges"
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // Without this, the tests that compare the two paths could be comparing one path with itself.
@@ -19,7 +19,7 @@ func TestTuningDisablesFastPathOfOneWorld(t *testing.T) {
 		return NewWorld(1, 1, shared, nil, nil)
 	}
 	tuned, other := start(), start()
-	tuned.Tune(hooktype.Tuning{DisableFastPath: true})
+	tuned.Tune(tooling.Tuning{DisableFastPath: true})
 	tuned.selectPath()
 	other.selectPath()
 	if tuned.fast.enabled || !other.fast.enabled {

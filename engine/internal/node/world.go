@@ -10,7 +10,7 @@ import (
 	"conclave/engine/internal/sim"
 	"conclave/engine/internal/trace"
 	"conclave/engine/internal/wal"
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // World is a simulated cluster: the nodes, the simulator and the services that they share, and the
@@ -35,7 +35,7 @@ type World struct {
 	// crash. TailCuts records its choices for SeedForCuts.
 	ChooseTail func(unsynced int) (kept int)
 	TailCuts   []TailCut
-	Reductions hooktype.Reductions // set by the model checker
+	Reductions tooling.Reductions // set by the model checker
 
 	// The exported methods of the embedded parts are part of World's API.
 	routes     // the host that serves each range
@@ -54,7 +54,7 @@ type World struct {
 	numKeptSnapshots int // the snapshots that KeepSnapshot has pinned
 
 	initial []*wal.Committed // see NewWorld
-	tuning  hooktype.Tuning  // the options that users cannot set
+	tuning  tooling.Tuning   // the options that users cannot set
 
 	chunks          sim.ChunkPool // the memory of all disks
 	diskRandom      *sim.Rand     // chooses where a crash truncates a WAL

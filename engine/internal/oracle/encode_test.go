@@ -9,7 +9,7 @@ import (
 	_ "conclave/engine/enginetest/steady" // fixes the seed of rapid
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
-	"conclave/internal/testutil/fuzzseed"
+	"conclave/util/testutil/fuzzseed"
 )
 
 // step applies one operation to an oracle and returns its result.

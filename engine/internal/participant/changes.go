@@ -3,7 +3,7 @@ package participant
 import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // Intents describes the prepared writes of one transaction within a span.

@@ -16,7 +16,7 @@ import (
 	"conclave/engine/internal/participant"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
-	"conclave/internal/testutil/fuzzseed"
+	"conclave/util/testutil/fuzzseed"
 )
 
 // action is one event in a cluster. It has the same effect on two clusters in the same state.

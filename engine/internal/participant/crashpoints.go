@@ -1,10 +1,10 @@
 package participant
 
 import (
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // This file reports the crash points of a step, and pauses the step at a breakpoint.

@@ -3,11 +3,11 @@ package participant
 import (
 	"slices"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // The canonical encoding of a whole participant covers both its durable and its volatile state. It

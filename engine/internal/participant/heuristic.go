@@ -1,11 +1,11 @@
 package participant
 
 import (
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // A heuristic decision is an operator's order to commit or abort an in-doubt transaction at one

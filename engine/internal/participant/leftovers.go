@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine/internal/base"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // LiveTxns tells Leftovers which transactions may have state.

@@ -5,7 +5,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // This file has the mutants that need more than a condition. A mutant is a deliberate bug that only

@@ -6,7 +6,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // percolator is the participant's side of Percolator (rules E2 to E5 in protocol.md; Peng and

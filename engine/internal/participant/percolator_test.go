@@ -13,7 +13,7 @@ import (
 	"conclave/engine/internal/oracle"
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/wal"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // percolatorRange is the range r1, at which T1 commits by Percolator. The other participant is r2.

@@ -3,10 +3,10 @@ package participant
 import (
 	"slices"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // handleRequest serves a request, or queues it at the key that blocks it. Replies go to out, the

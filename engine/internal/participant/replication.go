@@ -3,13 +3,13 @@ package participant
 import (
 	"strings"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mvcc"
 	"conclave/engine/internal/wal"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // This file supports replicated ranges, in which the leader's log records become Raft entries that

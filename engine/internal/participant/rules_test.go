@@ -11,8 +11,8 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/oracle"
 	"conclave/engine/internal/ranges"
-	"conclave/internal/protocol"
-	"conclave/internal/testutil/rulefile"
+	"conclave/engine/protocol"
+	"conclave/util/testutil/rulefile"
 )
 
 func TestRules(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/wal"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // InUse reports whether the range has a lock, an intent or a waiter, any of which prevents a split

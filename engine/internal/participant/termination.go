@@ -8,8 +8,8 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
+	"conclave/engine/protocol"
 	"conclave/engine/view"
-	"conclave/internal/protocol"
 )
 
 // A participant that has voted yes is in doubt: it may not decide the transaction alone. It

@@ -7,7 +7,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // cooperative is the cooperative termination protocol of two-phase commit: a participant that

@@ -3,14 +3,14 @@ package participant
 import (
 	"slices"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/wal"
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // threePhase is the termination protocol of three-phase commit (rules H4, H5 in protocol.md).

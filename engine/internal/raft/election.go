@@ -3,12 +3,12 @@ package raft
 import (
 	"slices"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // PreCampaign starts the PreVote phase of an election: the replica asks whether it could win,

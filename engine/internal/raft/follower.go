@@ -1,11 +1,11 @@
 package raft
 
 import (
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/slab"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // followerState is the volatile state of a follower. It is reset when the term changes.

@@ -3,12 +3,12 @@ package raft
 import (
 	"slices"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/wal"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // EntryID identifies a log entry. Two logs that contain the same EntryID are identical up to that

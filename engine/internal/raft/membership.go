@@ -3,11 +3,11 @@ package raft
 import (
 	"slices"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/wal"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // Moving a replica takes three single-server configuration changes (thesis §4.1; rule Q11). The

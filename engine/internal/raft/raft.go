@@ -1,13 +1,13 @@
 package raft
 
 import (
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // Role is the state of a replica in the Raft protocol.

@@ -9,7 +9,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/raft"
 	"conclave/engine/internal/raft/rafttest"
-	"conclave/internal/testutil/rulefile"
+	"conclave/util/testutil/rulefile"
 )
 
 func TestRules(t *testing.T) {

@@ -3,6 +3,7 @@ package replication
 import (
 	"slices"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
@@ -11,7 +12,6 @@ import (
 	"conclave/engine/internal/participant"
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // service is the state with which a leader serves requests during one term. Its participant, the

@@ -8,13 +8,13 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/enginetest"
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // electingCluster returns a cluster in which a write of zoe starts elections that never end.
 func electingCluster(t *testing.T, stallEvents uint64) *engine.Cluster {
 	c := enginetest.Cluster(t, engine.Options{Replicas: 3, Settings: engine.Settings{Sync: 50 * time.Millisecond}})
-	c.Tooling().Tune(hooktype.Tuning{StallEvents: stallEvents})
+	c.Tooling().Tune(tooling.Tuning{StallEvents: stallEvents})
 	enginetest.Must(t, c.SetClock("n1", 0, 1000))
 	enginetest.Must(t, c.Kill("n2"))
 	return c

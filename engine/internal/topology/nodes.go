@@ -6,8 +6,8 @@ import (
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/txn"
+	"conclave/engine/protocol"
 	"conclave/engine/view"
-	"conclave/internal/protocol"
 )
 
 // AddNode starts an empty node, and returns its name.

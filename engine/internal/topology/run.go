@@ -8,8 +8,8 @@ import (
 	"conclave/engine/internal/fault"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/scheduler"
+	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/internal/protocol/repair"
 )
 
 // Reporter receives the progress of a run. Its methods are called during events.

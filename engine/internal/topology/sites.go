@@ -7,7 +7,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/wal"
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // firstSite is the node of the first site. n1 only coordinates.
@@ -22,7 +22,7 @@ type Sites struct {
 }
 
 // NewSites lays out items with distinct keys. There must be at least one.
-func NewSites(items []hooktype.SiteItem) *Sites {
+func NewSites(items []tooling.SiteItem) *Sites {
 	items = slices.Clone(items)
 	sort.Slice(items, func(i, j int) bool { return items[i].Key < items[j].Key })
 	s := new(Sites)

@@ -3,6 +3,7 @@ package trace
 import (
 	"slices"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
@@ -10,9 +11,8 @@ import (
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
+	"conclave/engine/operation"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/engineapi/operation"
 )
 
 // This file encodes the events that have more data than their text shows. The data follows the

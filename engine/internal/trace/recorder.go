@@ -4,13 +4,13 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/raft"
 	"conclave/engine/internal/wal"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // Recorder keeps the most recent trace events. It encodes them, so that messages, records and

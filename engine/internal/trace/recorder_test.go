@@ -6,14 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/engine/crashpoint"
 	_ "conclave/engine/enginetest/steady" // fixes the seed of rapid
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/raft"
 	"conclave/engine/internal/wal"
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // sampleEvents returns one event of each encoding.

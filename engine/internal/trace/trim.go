@@ -2,7 +2,7 @@ package trace
 
 import (
 	"conclave/engine/internal/effect"
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
 )
 
 // A full trace makes space in one of two ways. If the cluster has not been waiting, it drops its
@@ -47,12 +47,12 @@ func (r *Recorder) countWait() {
 	}
 }
 
-// wholeTraceWindow is the size of the window of a trace whose limit is hooktype.WholeTrace.
+// wholeTraceWindow is the size of the window of a trace whose limit is tooling.WholeTrace.
 const wholeTraceWindow = 10_000
 
 // minWindow is the number of latest events among which no repeat is dropped.
 func (r *Recorder) minWindow() int {
-	if r.limit == hooktype.WholeTrace {
+	if r.limit == tooling.WholeTrace {
 		return wholeTraceWindow
 	}
 	return r.limit/8 + 1
@@ -72,7 +72,7 @@ func (r *Recorder) trim() {
 	}
 	isFull := r.archive.len()+end-r.first > capacity
 	switch {
-	case r.limit == hooktype.WholeTrace && end-r.first > r.minWindow():
+	case r.limit == tooling.WholeTrace && end-r.first > r.minWindow():
 		r.moveToArchive(r.minWindow(), 0)
 	case isFull && end < r.wait.until:
 		r.moveToArchive(r.minWindow(), r.limit-interval)

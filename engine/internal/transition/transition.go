@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/fault"
@@ -13,7 +14,6 @@ import (
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/sim"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/crashpoint"
 )
 
 // List returns the enabled transitions other than faults: the delivery of a message between two

@@ -7,8 +7,8 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
+	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
-	"conclave/internal/protocol/timestamp"
 )
 
 // uncertainty is the uncertainty interval of a snapshot under hybrid logical clocks (rules K5 and

@@ -8,7 +8,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/lock"
 	"conclave/engine/internal/msg"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // Deadlocks are detected by edge chasing. A probe carries a path of waiting transactions, and

@@ -9,9 +9,9 @@ import (
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
+	"conclave/engine/operation"
+	"conclave/engine/tooling"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/engineapi/operation"
 )
 
 // The canonical encoding of a transaction contains exactly the state that affects its future
@@ -297,7 +297,7 @@ func (s *statement) decode(d *codec.Decoder) {
 	s.readTS, s.locked = d.Snapshot(), d.Bool()
 	s.op.SameSnapshot = d.Bool()
 	if isTableLock := d.Bool(); isTableLock {
-		s.op.Filter = hooktype.TableLock{}
+		s.op.Filter = tooling.TableLock{}
 	}
 	if s.op.Kind == view.OpScan {
 		s.scanState = new(scanState)

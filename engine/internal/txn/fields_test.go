@@ -10,8 +10,8 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/oracle"
+	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
-	"conclave/internal/protocol/timestamp"
 )
 
 // scanningTxn returns an active transaction whose locking scan is pending, and whose other fields

@@ -6,8 +6,8 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
+	"conclave/engine/operation"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/operation"
 )
 
 // Reply is the result of an operation. It is valid until the next operation.

@@ -7,9 +7,9 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/slab"
+	"conclave/engine/operation"
+	"conclave/engine/tooling"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/hooktype"
-	"conclave/internal/engineapi/operation"
 )
 
 // Op is one data operation of the client.
@@ -54,7 +54,7 @@ func (o *Op) writes() bool { return o.describe().Writes() }
 
 // isTableLock reports whether the operation locks a SQL table (rule L18 in protocol.md).
 func (o *Op) isTableLock() bool {
-	_, isTableLock := o.Filter.(hooktype.TableLock)
+	_, isTableLock := o.Filter.(tooling.TableLock)
 	return isTableLock
 }
 

@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"conclave/internal/osfile/asyncsync"
+	"conclave/util/osfile/asyncsync"
 )
 
 // Sync makes the contents and the size of the file durable, but not its modification time.

@@ -11,7 +11,7 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/sim"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // fakeNode is a node whose state is the list of all its records. A checkpoint's payload is that

@@ -7,7 +7,7 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/sim"
-	"conclave/internal/testutil/fuzzseed"
+	"conclave/util/testutil/fuzzseed"
 )
 
 // FuzzOpen uses arbitrary bytes as the log and the checkpoint. Open must either fail without

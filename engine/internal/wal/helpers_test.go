@@ -7,7 +7,7 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/sim"
-	"conclave/internal/protocol"
+	"conclave/engine/protocol"
 )
 
 // randomRecords returns n records with random contents, cycling through all types.

@@ -12,8 +12,8 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/sim"
-	"conclave/internal/testutil/fuzzseed"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/fuzzseed"
+	"conclave/util/testutil/testsize"
 )
 
 func TestRecordRoundTrip(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/sim"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 func TestRecoveryFromEveryPrefix(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"conclave/internal/lab/labtest"
 	"conclave/internal/lab/wire"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 func checkerOf(options string) *Checker {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"conclave/internal/lab/wire"
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // maxDeliveries bounds the deliveries between two timeouts of a fair run. Nodes may answer each

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"conclave/internal/lab/wire"
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // variety has the distinct values of each field, by the field's description.

@@ -9,7 +9,7 @@ import (
 
 	"conclave/internal/lab/labtest"
 	"conclave/internal/lab/wire"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 var numMutants = flag.Int("mutants", testsize.Scale(0, 2, 50),

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"conclave/internal/lab/wire"
-	"conclave/internal/osfile/paths"
 	"conclave/internal/server/child"
+	"conclave/util/osfile/paths"
 )
 
 // FlushAdvice is for a program that seems to keep its answer in a buffer.

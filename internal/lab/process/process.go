@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"conclave/internal/lab/wire"
-	"conclave/internal/proctree"
 	"conclave/internal/server/child"
+	"conclave/util/osfile/proctree"
 )
 
 // Program is a command that speaks the lab's protocol.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"conclave/internal/lab/wire"
-	"conclave/internal/text/lazy"
-	"conclave/internal/text/phrase"
+	"conclave/util/text/lazy"
+	"conclave/util/text/phrase"
 )
 
 // stepReader reads the answer to one step.

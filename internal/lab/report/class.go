@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/course/gradebook"
 	"conclave/internal/lab/check"
-	"conclave/internal/text/lazy"
-	"conclave/internal/text/phrase"
+	"conclave/repl/grade/gradebook"
+	"conclave/util/text/lazy"
+	"conclave/util/text/phrase"
 )
 
 // Score returns the points that the results earn.

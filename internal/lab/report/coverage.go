@@ -2,7 +2,7 @@ package report
 
 import (
 	"conclave/internal/lab/check"
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // extent returns the few words of a headline on what a stage that has passed has covered.

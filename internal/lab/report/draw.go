@@ -8,10 +8,10 @@ import (
 
 	"conclave/internal/lab/check"
 	"conclave/internal/lab/wire"
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/linear"
-	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/linear"
+	"conclave/util/text/phrase"
 )
 
 // maxRows is the number of rows of a diagram beyond which its middle is left out.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode"
 
-	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
+	"conclave/util/text/phrase"
 )
 
 // The limits of a fold.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"conclave/internal/lab/check"
-	"conclave/internal/text/junit"
+	"conclave/util/text/junit"
 )
 
 // pointsPerStage is what a stage that passes earns.

@@ -10,8 +10,8 @@ import (
 
 	"conclave/internal/lab/check"
 	"conclave/internal/lab/wire"
-	"conclave/internal/text/lazy"
-	"conclave/internal/text/phrase"
+	"conclave/util/text/lazy"
+	"conclave/util/text/phrase"
 )
 
 const (

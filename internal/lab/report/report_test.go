@@ -10,9 +10,9 @@ import (
 	"conclave/internal/lab/check"
 	"conclave/internal/lab/labtest"
 	"conclave/internal/lab/wire"
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/text/phrase"
-	"conclave/repl/golden"
+	"conclave/util/testutil/golden"
+	"conclave/util/testutil/testsize"
+	"conclave/util/text/phrase"
 )
 
 func run(t *testing.T, options string, stage int) check.Result {

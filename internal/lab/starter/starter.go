@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/osfile/userfile"
+	"conclave/util/osfile/userfile"
 )
 
 //go:embed python/mine.py go/mine.go javascript/mine.js java/Mine.java

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/lazy"
+	"conclave/util/text/lazy"
 )
 
 // bareKey matches the line of pretty-printed JSON that has the key of an effect or a state.

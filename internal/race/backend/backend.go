@@ -16,15 +16,15 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"conclave/explain/verdict"
 	"conclave/internal/race/gate"
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/search"
 	"conclave/internal/server/child"
 	"conclave/internal/server/fault"
 	"conclave/internal/server/proxy"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
-	"conclave/internal/verdict"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
 )
 
 // server is what differs between the back ends.

@@ -17,9 +17,9 @@ import (
 	"conclave/internal/server/database"
 	"conclave/internal/server/initfile"
 	"conclave/internal/server/pgwire"
-	sqlschema "conclave/internal/sql/schema"
-	"conclave/internal/sql/types"
 	"conclave/repl/session"
+	sqlschema "conclave/sql/schema"
+	"conclave/sql/types"
 )
 
 // embedded is the simulated cluster. Its state is its keys.

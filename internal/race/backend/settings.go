@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"conclave/explain/verdict"
 	"conclave/internal/server/proxy"
-	"conclave/internal/verdict"
 )
 
 // uncopiedSettingsQuery returns the names of the settings that database $1 has, for all roles or for one,

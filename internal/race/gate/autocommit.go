@@ -9,7 +9,7 @@ import (
 
 	"conclave/internal/server/frame"
 	"conclave/internal/server/statement"
-	"conclave/internal/text/lazy"
+	"conclave/util/text/lazy"
 )
 
 // Holding says which commits are steps of their own, although the client has sent no COMMIT. Two statements

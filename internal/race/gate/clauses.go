@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"conclave/internal/server/statement"
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/types"
-	"conclave/internal/text/lazy"
+	"conclave/sql/parse"
+	"conclave/sql/types"
+	"conclave/util/text/lazy"
 )
 
 // Has reports whether a part of the statement has one of some words, or sequences of words.

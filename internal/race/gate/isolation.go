@@ -2,8 +2,8 @@ package gate
 
 import (
 	"conclave/internal/server/statement"
-	"conclave/internal/sql/types"
-	"conclave/internal/text/lazy"
+	"conclave/sql/types"
+	"conclave/util/text/lazy"
 )
 
 var (

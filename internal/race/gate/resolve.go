@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"conclave/internal/server/statement"
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/types"
-	"conclave/internal/text/lazy"
+	"conclave/sql/parse"
+	"conclave/sql/types"
+	"conclave/util/text/lazy"
 )
 
 // Catalog is what the gate knows of the database's own objects, by their names without the schema.

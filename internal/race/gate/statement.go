@@ -10,9 +10,9 @@ import (
 
 	"conclave/internal/server/pgvalue"
 	"conclave/internal/server/statement"
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/types"
-	"conclave/internal/text/lazy"
+	"conclave/sql/parse"
+	"conclave/sql/types"
+	"conclave/util/text/lazy"
 )
 
 // maxKeptRows is the number of rows that are kept of a result.

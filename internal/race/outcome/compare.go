@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // generated replaces a value that is not compared.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/lazy"
+	"conclave/util/text/lazy"
 )
 
 var number = lazy.Regexp(`-?\d+(,\d{3}\b)*(\.\d+)?`)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/lazy"
+	"conclave/util/text/lazy"
 )
 
 // parts holds the values of a text by the name of their place: in JSON the path of a field, and elsewhere

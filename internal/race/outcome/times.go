@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"conclave/internal/text/lazy"
+	"conclave/util/text/lazy"
 )
 
 // slack allows for a timestamp that is rounded to seconds.

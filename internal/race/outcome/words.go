@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/lazy"
+	"conclave/util/text/lazy"
 )
 
 // An answer mixes a message with values, as in "saved, name is bob". Every number counts as a value. A word

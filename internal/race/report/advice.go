@@ -6,7 +6,7 @@ import (
 
 	"conclave/internal/race/gate"
 	"conclave/internal/race/search"
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 const (

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"conclave/internal/text/junit"
-	"conclave/internal/text/phrase"
-	"conclave/internal/verdict"
+	"conclave/explain/verdict"
+	"conclave/util/text/junit"
+	"conclave/util/text/phrase"
 )
 
 // testCase is the races of some commands, or the faults of one.

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/draw/cells"
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/search"
-	"conclave/internal/text/phrase"
+	"conclave/util/draw/cells"
+	"conclave/util/text/phrase"
 )
 
 // The limits on what is shown of a difference.

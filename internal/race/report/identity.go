@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/lazy"
+	"conclave/util/text/lazy"
 )
 
 // identity tells a finding from all others, and is the same in every search.

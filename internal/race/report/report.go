@@ -13,7 +13,7 @@ import (
 	"conclave/internal/race/gate"
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/search"
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // Kind classifies a finding.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/explain/verdict"
 	"conclave/internal/race/outcome"
-	"conclave/internal/text/phrase"
-	"conclave/internal/verdict"
+	"conclave/util/text/phrase"
 )
 
 // incomplete is the value of --fail-on that is no kind of finding.

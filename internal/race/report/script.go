@@ -12,11 +12,11 @@ import (
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/search"
 	"conclave/internal/server/statement"
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/schema"
-	"conclave/internal/sql/types"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/sql/parse"
+	"conclave/sql/schema"
+	"conclave/sql/types"
 )
 
 // rowsPerInsert is the number of initial rows in one INSERT of a script.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/draw/cells"
-	"conclave/internal/text/phrase"
-	"conclave/internal/verdict"
+	"conclave/explain/verdict"
+	"conclave/util/draw/cells"
+	"conclave/util/text/phrase"
 )
 
 // summary writes what follows the findings.

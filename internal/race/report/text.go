@@ -8,11 +8,11 @@ import (
 
 	"github.com/charmbracelet/lipgloss"
 
-	"conclave/internal/draw/cells"
-	"conclave/internal/draw/palette"
 	"conclave/internal/race/search"
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/phrase"
+	"conclave/util/draw/cells"
+	"conclave/util/draw/palette"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/phrase"
 )
 
 // writer builds the text of a report. No meaning depends on its colours.

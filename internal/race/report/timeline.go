@@ -6,14 +6,14 @@ import (
 	"strconv"
 	"strings"
 
-	"conclave/internal/draw/timeline"
 	"conclave/internal/race/gate"
 	"conclave/internal/race/search"
 	"conclave/internal/server/fault"
 	"conclave/internal/server/statement"
-	"conclave/internal/sql/types"
-	"conclave/internal/text/lazy"
-	"conclave/internal/text/phrase"
+	"conclave/sql/types"
+	"conclave/util/draw/timeline"
+	"conclave/util/text/lazy"
+	"conclave/util/text/phrase"
 )
 
 const (

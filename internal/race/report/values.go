@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/draw/timeline"
 	"conclave/internal/race/gate"
 	"conclave/internal/race/outcome"
-	"conclave/internal/sql/types"
-	"conclave/internal/text/lazy"
+	"conclave/sql/types"
+	"conclave/util/draw/timeline"
+	"conclave/util/text/lazy"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"conclave/internal/text/lazy"
+	"conclave/util/text/lazy"
 )
 
 // Segment gives a command some consecutive turns. In a turn, a command runs one statement, or gets

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/sessionapi/remote"
+	"conclave/repl/session/remote"
 )
 
 func TestEachTerminalChoosesItsSymbols(t *testing.T) {

@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"conclave/internal/server/console"
-	"conclave/internal/sessionapi/live"
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/testutil/silentproxy"
 	"conclave/repl"
+	"conclave/repl/session/live"
+	"conclave/repl/session/remote"
+	"conclave/util/testutil/silentproxy"
 )
 
 func TestKillEndsTerminal(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/sql/sqlerr"
+	"conclave/engine/errcode"
+	"conclave/repl/session/remote"
+	"conclave/sql/sqlerr"
 )
 
 const (

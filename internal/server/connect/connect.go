@@ -15,8 +15,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/sql/sqlerr"
+	"conclave/repl/session/remote"
+	"conclave/sql/sqlerr"
 )
 
 // The parts of a URL that are left out. They do not come from PGHOST or PGPORT, which usually name a real database.

@@ -16,7 +16,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"conclave/internal/server/pgwire"
-	"conclave/internal/sessionapi/remote"
+	"conclave/repl/session/remote"
 )
 
 func TestTarget(t *testing.T) {

@@ -18,9 +18,9 @@ import (
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
 	"conclave/internal/server/pgwire"
-	"conclave/internal/sessionapi/remote"
 	"conclave/repl"
 	"conclave/repl/session"
+	"conclave/repl/session/remote"
 )
 
 // patience bounds the waits of a test that fails.

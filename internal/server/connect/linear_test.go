@@ -3,9 +3,9 @@ package connect
 import (
 	"testing"
 
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/text/linear"
 	"conclave/repl"
+	"conclave/repl/session/remote"
+	"conclave/util/text/linear"
 )
 
 // withoutLinearText is a connection to a server that does not know Display.IsLinear.

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"conclave/internal/server/database"
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/testutil/testsize"
+	"conclave/repl/session/remote"
+	"conclave/util/testutil/testsize"
 )
 
 // The seed fixes each client's transfers, and the points at which it is cut off.

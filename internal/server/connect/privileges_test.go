@@ -8,9 +8,9 @@ import (
 
 	"conclave/internal/server/database"
 	"conclave/internal/server/pgwire"
-	"conclave/internal/testutil/silentproxy"
 	"conclave/repl"
 	"conclave/repl/lang"
+	"conclave/util/testutil/silentproxy"
 )
 
 // privilege is what a statement needs.

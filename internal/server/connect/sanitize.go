@@ -3,9 +3,9 @@ package connect
 import (
 	"strings"
 
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/lazy"
+	"conclave/repl/session/remote"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/lazy"
 )
 
 // colourSequence matches what package palette produces: the sequences (SGR of ECMA-48) that select bold or faint text

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"conclave/internal/server/pgwire"
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/testutil/silentproxy"
 	"conclave/repl"
+	"conclave/repl/session/remote"
+	"conclave/util/testutil/silentproxy"
 )
 
 // behindProxy returns the terminal ann, whose link can go silent. Its timeouts expire at once.

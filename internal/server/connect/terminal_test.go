@@ -6,11 +6,11 @@ import (
 
 	"conclave/internal/server/database"
 	"conclave/internal/server/fault"
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/sql/memory"
-	"conclave/internal/testutil/testsize"
 	"conclave/repl"
 	"conclave/repl/session"
+	"conclave/repl/session/remote"
+	"conclave/sql/memory"
+	"conclave/util/testutil/testsize"
 )
 
 func TestOutputIsThatOfLocalPrompt(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 
 	"conclave/internal/server/database"
 	"conclave/internal/server/pgwire"
-	"conclave/internal/sessionapi/remote"
+	"conclave/repl/session/remote"
 )
 
 // stream sends a request, and returns a channel with the text of each reply. It is closed after the last one.

@@ -12,13 +12,13 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/protocol/anomaly"
+	"conclave/engine/protocol/anomaly"
+	"conclave/explain/verdict"
 	"conclave/internal/server/database"
-	"conclave/internal/sessionapi/live"
-	"conclave/internal/sql/catalog"
-	"conclave/internal/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/repl/session/live"
+	"conclave/sql/catalog"
 )
 
 // historyBytes makes CHECK cover fewer transactions, if they read or write many rows.

@@ -4,14 +4,14 @@ import (
 	"cmp"
 	"strings"
 
+	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
 	"conclave/internal/server/database"
-	"conclave/internal/sessionapi/live"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/repl/session/live"
+	"conclave/sql/sqlerr"
+	"conclave/util/text/phrase"
 )
 
 // This file passes results to the dashboard's list of all results.

@@ -4,11 +4,11 @@ import (
 	"errors"
 
 	"conclave/internal/server/database"
-	"conclave/internal/sessionapi/live"
-	"conclave/internal/sessionapi/traffic"
-	"conclave/internal/sql/sqlerr"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/repl/session/live"
+	"conclave/repl/session/traffic"
+	"conclave/sql/sqlerr"
 )
 
 // Live returns a database, whose language must be from New, as the dashboard uses it.

@@ -8,18 +8,18 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
+	"conclave/explain/verdict"
 	"conclave/internal/server/database"
 	"conclave/internal/server/fault"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/exec"
-	"conclave/internal/sql/placement"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/text/phrase"
-	"conclave/internal/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/sql/conn"
+	"conclave/sql/exec"
+	"conclave/sql/placement"
+	"conclave/sql/sqlerr"
+	"conclave/util/text/phrase"
 )
 
 // connSession implements database.Session.

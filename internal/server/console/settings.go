@@ -3,8 +3,8 @@ package console
 import (
 	"slices"
 
+	"conclave/explain/verdict"
 	"conclave/internal/server/database"
-	"conclave/internal/verdict"
 	"conclave/repl/lang"
 )
 

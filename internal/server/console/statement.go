@@ -7,14 +7,14 @@ import (
 
 	"conclave/internal/server/database"
 	"conclave/internal/server/fault"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/schema"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
 	"conclave/repl"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/sql/conn"
+	"conclave/sql/schema"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
 )
 
 // The keywords of the commands that any user may run, and of those that need an administrator.

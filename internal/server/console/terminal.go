@@ -6,14 +6,14 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 	"conclave/internal/server/database"
 	"conclave/internal/server/fault"
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/repl/session/remote"
+	"conclave/sql/sqlerr"
+	"conclave/util/text/phrase"
 )
 
 // defaultTerminalName is the name of a terminal without --as.

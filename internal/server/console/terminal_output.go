@@ -4,19 +4,19 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/draw/palette"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sessionapi/prompt"
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/text/ascii"
-	"conclave/internal/text/linear"
-	"conclave/internal/verdict"
+	"conclave/engine/errcode"
+	"conclave/explain/verdict"
 	"conclave/repl"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/repl/session/prompt"
+	"conclave/repl/session/remote"
+	"conclave/sql/conn"
+	"conclave/sql/sqlerr"
+	"conclave/util/draw/palette"
+	"conclave/util/text/ascii"
+	"conclave/util/text/linear"
 )
 
 // maxWidth bounds the padding that a client can ask for.

@@ -5,14 +5,14 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/engineapi/operation"
+	"conclave/engine/errcode"
+	"conclave/engine/operation"
 	"conclave/internal/server/database"
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/sql/advisory"
-	"conclave/internal/sql/schema"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/repl/session/remote"
+	"conclave/sql/advisory"
+	"conclave/sql/schema"
 )
 
 // parseForTerminal parses a line. A statement that no terminal may run becomes an error, so that, as after a syntax

@@ -5,13 +5,13 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sessionapi/waitfor"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/text/phrase"
+	"conclave/explain/waitfor"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/sql/sqlerr"
+	"conclave/util/text/phrase"
 )
 
 const (

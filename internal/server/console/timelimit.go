@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"time"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sessionapi/remote"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/session/remote"
 )
 
 // commandTimeLimit is how long a command, such as a huge ADVANCE, may hold the mutex.

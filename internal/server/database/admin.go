@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 	"conclave/internal/server/join"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/text/phrase"
+	"conclave/sql/sqlerr"
+	"conclave/util/text/phrase"
 )
 
 // This file has what the user admin and the dashboard do to other clients, and how a user becomes admin.

@@ -8,9 +8,9 @@ import (
 	"conclave/engine"
 	"conclave/engine/cycles"
 	"conclave/internal/server/fault"
-	"conclave/internal/sql/schema"
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/phrase"
+	"conclave/sql/schema"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/phrase"
 )
 
 // describer explains anomalies, from the statements of recent transactions and the tables.

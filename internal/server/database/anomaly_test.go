@@ -8,7 +8,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/cycles"
 	"conclave/internal/server/fault"
-	"conclave/internal/sql/schema"
+	"conclave/sql/schema"
 )
 
 type titleLanguage struct{ Language }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"conclave/internal/server/database"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/sqlerr"
 )
 
 // A CHECK that is interrupted gives no verdict, whether it is searching or waits for another CHECK. The

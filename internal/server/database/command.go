@@ -9,11 +9,11 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/server/fault"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/schema"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
-	"conclave/internal/text/lazy"
+	"conclave/sql/conn"
+	"conclave/sql/schema"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
+	"conclave/util/text/lazy"
 )
 
 // Command is one of conclave's own statements, such as KILL n2, as opposed to SQL. The server itself

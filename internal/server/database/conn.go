@@ -9,14 +9,14 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/internal/server/fault"
-	"conclave/internal/sessionapi/live"
-	"conclave/internal/sql/advisory"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/exec"
-	"conclave/internal/sql/memory"
-	"conclave/internal/sql/pgcatalog"
-	"conclave/internal/sql/schema"
-	"conclave/internal/sql/sqlerr"
+	"conclave/repl/session/live"
+	"conclave/sql/advisory"
+	"conclave/sql/conn"
+	"conclave/sql/exec"
+	"conclave/sql/memory"
+	"conclave/sql/pgcatalog"
+	"conclave/sql/schema"
+	"conclave/sql/sqlerr"
 )
 
 // Client is the protocol side of a connection.

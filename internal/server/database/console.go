@@ -4,12 +4,12 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/sql/catalog"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/exec"
-	"conclave/internal/sql/placement"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/verdict"
+	"conclave/explain/verdict"
+	"conclave/sql/catalog"
+	"conclave/sql/conn"
+	"conclave/sql/exec"
+	"conclave/sql/placement"
+	"conclave/sql/sqlerr"
 )
 
 // The server reaches conclave's own language, and the tools that show its connections, only through

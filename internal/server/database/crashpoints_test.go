@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"conclave/internal/engineapi/crashpoint"
+	"conclave/engine/crashpoint"
 )
 
 func TestEveryCrashPointOfACommitIsInjected(t *testing.T) {

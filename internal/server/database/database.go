@@ -31,14 +31,14 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/hooktype"
+	"conclave/engine/tooling"
+	"conclave/explain/verdict"
 	"conclave/internal/server/fault"
-	"conclave/internal/sessionapi/traffic"
-	"conclave/internal/sql/exec"
-	"conclave/internal/sql/memory"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/tablelock"
-	"conclave/internal/verdict"
+	"conclave/repl/session/traffic"
+	"conclave/sql/exec"
+	"conclave/sql/memory"
+	"conclave/sql/sqlerr"
+	"conclave/sql/tablelock"
 )
 
 // HistoryLimit is the number of transactions that CHECK and the statement log cover.
@@ -163,7 +163,7 @@ func (db *DB) build() (Console, error) {
 		_ = console.Close() // the first error is the one to report
 		return console, err
 	}
-	console.Cluster().Tooling().Tune(hooktype.Tuning{Server: &db.holder})
+	console.Cluster().Tooling().Tune(tooling.Tuning{Server: &db.holder})
 	return console, nil
 }
 

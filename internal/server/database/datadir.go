@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/sqlerr"
 )
 
 // With a data folder (--data), a statement that needs a sync blocks like one that waits for a lock:

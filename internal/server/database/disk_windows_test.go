@@ -6,7 +6,7 @@ import (
 	"golang.org/x/sys/windows"
 
 	"conclave/engine/view"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/sqlerr"
 )
 
 func TestDiskStateOfWindowsErrors(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"conclave/engine"
+	"conclave/explain/verdict"
 	"conclave/internal/server/database"
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/verdict"
+	"conclave/util/testutil/testsize"
 )
 
 // CHECK evaluates a locking statement on the rows of the history. It only warns of what it cannot evaluate.

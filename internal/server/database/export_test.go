@@ -1,8 +1,8 @@
 package database
 
-import "conclave/internal/engineapi/hooktype"
+import "conclave/engine/tooling"
 
 // SetStallEvents replaces the million events that a wait lets pass without progress.
 func SetStallEvents(db *DB, numEvents uint64) {
-	db.cluster().Tooling().Tune(hooktype.Tuning{Server: &db.holder, StallEvents: numEvents})
+	db.cluster().Tooling().Tune(tooling.Tuning{Server: &db.holder, StallEvents: numEvents})
 }

@@ -2,8 +2,8 @@ package database
 
 import (
 	"conclave/internal/server/fault"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
 )
 
 // attempt is the statement that a connection is parsing, binding or running. If it fails, the log of

@@ -10,11 +10,11 @@ import (
 	"conclave/engine"
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
-	"conclave/internal/sql/builtin"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
 	"conclave/repl/session"
+	"conclave/sql/builtin"
+	"conclave/sql/conn"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
 )
 
 // These tests use a database without the protocol, on the fake clock of package synctest. The tests

@@ -4,7 +4,7 @@ package database
 // reaches the limit of a script (rule U3 in protocol.md). Other clients wait meanwhile, so that the
 // statement gets the results and the virtual time of a script. Only an interrupt ends the wait sooner.
 
-// lockHolder tells the engine whether a long wait must free the mutex. It implements hooktype.Server.
+// lockHolder tells the engine whether a long wait must free the mutex. It implements tooling.Server.
 type lockHolder struct {
 	// conn is the connection whose own goroutine has the mutex, or nil. The mutex guards it.
 	conn *Conn

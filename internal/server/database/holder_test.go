@@ -6,9 +6,9 @@ import (
 
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/session"
+	"conclave/sql/sqlerr"
+	"conclave/util/testutil/testsize"
 )
 
 // delayedDB is a database in which an INSERT is followed by a long wait that makes no progress. An hour of it

@@ -6,8 +6,8 @@ import (
 
 	"conclave/engine/view"
 	"conclave/internal/server/fault"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/conn"
+	"conclave/sql/sqlerr"
 )
 
 // Package fault decides which transactions a fault hits. Only a crash fault makes the cluster fail

@@ -12,11 +12,11 @@ import (
 
 	"conclave/engine"
 	"conclave/internal/server/database"
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/history"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/util/testutil/testsize"
 )
 
 // For CHECK, a LIMIT ends a read at the last row that its statement has consumed. Scripts and the server

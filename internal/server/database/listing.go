@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"strings"
 
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/exec"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/conn"
+	"conclave/sql/exec"
+	"conclave/sql/sqlerr"
 )
 
 // A dashboard lists the statements of every connection. A Session lists conclave's own statements that succeed,

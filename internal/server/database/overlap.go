@@ -1,8 +1,8 @@
 package database
 
 import (
+	"conclave/explain/verdict"
 	"conclave/internal/server/fault"
-	"conclave/internal/verdict"
 )
 
 // clientTxn is what the report needs to know of a transaction of a client.

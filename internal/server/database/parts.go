@@ -4,8 +4,7 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/verdict"
-	"conclave/internal/verdict/checklimit"
+	"conclave/explain/verdict"
 )
 
 // With Config.Check, no transaction leaves the history unchecked. Whenever the history has grown by
@@ -54,7 +53,7 @@ func (p *partChecker) cut() {
 	db, cluster := p.db, p.db.cluster()
 	db.resolveOutcomes()
 	before := db.historySize()
-	limits := checklimit.Of(cluster)
+	limits := verdict.LimitsOf(cluster)
 	search, spanning := cluster.Tooling().CutHistory(levels[db.config.Level])
 	kept := db.historySize()
 	p.found.oversize += before.oversize - kept.oversize
@@ -79,7 +78,7 @@ func (p *partChecker) finish() findings {
 }
 
 func (p *partChecker) addAnomalies(search engine.AnomalySearch) {
-	p.found.addLimits(checklimit.OfSearch(search)...)
+	p.found.addLimits(verdict.LimitsOfSearch(search)...)
 	for _, a := range search.Anomalies {
 		if !slices.Contains(p.names, a.Name) {
 			p.names = append(p.names, a.Name)

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"conclave/engine"
+	"conclave/explain/verdict"
 	"conclave/internal/server/database"
-	"conclave/internal/testutil/testsize"
-	"conclave/internal/verdict"
+	"conclave/util/testutil/testsize"
 )
 
 // Each query depends on one change of the table j, and not on a similar one.

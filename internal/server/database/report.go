@@ -6,13 +6,12 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/explain/verdict"
 	"conclave/internal/server/fault"
-	"conclave/internal/sql/catalog"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/phrase"
-	"conclave/internal/verdict"
-	"conclave/internal/verdict/checklimit"
+	"conclave/sql/catalog"
+	"conclave/sql/sqlerr"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/phrase"
 )
 
 // An anomaly is a violation of an isolation level in the history of transactions, under Adya's name
@@ -124,14 +123,14 @@ func (db *DB) missingStart() (f findings) {
 
 // limitsOfState returns the limits of a check that neither historySize nor missingStart covers.
 func (db *DB) limitsOfState() (limits []verdict.Limit) {
-	for _, limit := range checklimit.Of(db.cluster()) {
+	for _, limit := range verdict.LimitsOf(db.cluster()) {
 		switch limit.(type) {
 		case verdict.PartialHistory, verdict.OversizeTxns:
 		default:
 			limits = append(limits, limit)
 		}
 	}
-	return append(limits, checklimit.ViolatedInvariants(db.cluster())...)
+	return append(limits, verdict.ViolatedInvariants(db.cluster())...)
 }
 
 func (db *DB) newDescriber() *describer {
@@ -159,7 +158,7 @@ func (db *DB) runCheck(level Level, client Client) (string, *sqlerr.Error) {
 	for _, a := range search.Anomalies {
 		found.anomalies = append(found.anomalies, describer.describeAnomaly(a))
 	}
-	found.addLimits(checklimit.OfSearch(search)...)
+	found.addLimits(verdict.LimitsOfSearch(search)...)
 	return found.text(level, true) + db.faults.Duplicates(), nil
 }
 

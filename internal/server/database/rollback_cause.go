@@ -2,7 +2,7 @@ package database
 
 import (
 	"conclave/internal/server/fault"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/sqlerr"
 )
 
 // RollbackCause says why the server rolls back a transaction without being asked to. The zero value

@@ -8,8 +8,8 @@ import (
 	"strconv"
 
 	"conclave/engine"
-	"conclave/internal/sql/exec"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/exec"
+	"conclave/sql/sqlerr"
 )
 
 // A draw from a sequence is an INCR of its counter, in a transaction of its own. With a data folder

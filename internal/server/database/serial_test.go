@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"conclave/engine"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // These tests interleave the statements of transactions at random, with locks, waits and failures.

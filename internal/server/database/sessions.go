@@ -6,11 +6,11 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/sql/advisory"
-	"conclave/internal/sql/exec"
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/schema"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/advisory"
+	"conclave/sql/exec"
+	"conclave/sql/parse"
+	"conclave/sql/schema"
+	"conclave/sql/sqlerr"
 )
 
 // This file has what concerns several connections: their databases and their locks.

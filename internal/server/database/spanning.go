@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"conclave/engine/view"
+	"conclave/explain/verdict"
 	"conclave/internal/server/fault"
-	"conclave/internal/verdict"
 )
 
 // spanningTxns has the transactions that were unfinished at a cut of the history, and could still close a

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"conclave/internal/server/database"
-	"conclave/internal/sql/memory"
+	"conclave/sql/memory"
 )
 
 func TestSavepointsAfterReset(t *testing.T) {

@@ -6,16 +6,16 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/engineapi/operation"
-	"conclave/internal/protocol/repair"
+	"conclave/engine/errcode"
+	"conclave/engine/operation"
+	"conclave/engine/protocol/repair"
 	"conclave/internal/server/fault"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/exec"
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
-	"conclave/internal/text/phrase"
+	"conclave/sql/conn"
+	"conclave/sql/exec"
+	"conclave/sql/parse"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
+	"conclave/util/text/phrase"
 )
 
 // maxQueryText is how much of a connection's latest statement is kept, as in PostgreSQL.

@@ -2,10 +2,10 @@ package database
 
 import (
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sql/catalog"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/tablelock"
+	"conclave/engine/errcode"
+	"conclave/sql/catalog"
+	"conclave/sql/sqlerr"
+	"conclave/sql/tablelock"
 )
 
 // DB.tableLocks decides which connection gets a table lock. A connection that must wait does so in the

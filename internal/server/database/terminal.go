@@ -3,10 +3,10 @@ package database
 import (
 	"time"
 
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/sqlerr"
+	"conclave/repl/session/remote"
+	"conclave/sql/conn"
+	"conclave/sql/parse"
+	"conclave/sql/sqlerr"
 )
 
 // A terminal is the connection of `conclave connect`. It has no SQL transaction: its Session runs

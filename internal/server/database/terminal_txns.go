@@ -2,9 +2,9 @@ package database
 
 import (
 	"conclave/engine"
-	"conclave/internal/engineapi/operation"
+	"conclave/engine/operation"
 	"conclave/internal/server/fault"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/sqlerr"
 )
 
 // terminalTxns enters the transactions of a terminal in the server's counts, report and memory budget.

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/operation"
+	"conclave/engine/operation"
 	"conclave/internal/server/fault"
-	"conclave/internal/sessionapi/traffic"
+	"conclave/repl/session/traffic"
 )
 
 // Traffic is measured only for a dashboard, and only in the methods below.

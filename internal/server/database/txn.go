@@ -5,13 +5,13 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 	"conclave/internal/server/fault"
-	"conclave/internal/sql/catalog"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/memory"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
+	"conclave/sql/catalog"
+	"conclave/sql/conn"
+	"conclave/sql/memory"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
 )
 
 // checkUsable returns an error if the cluster of the connection's transaction is gone.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/operation"
-	"conclave/internal/sql/catalog"
+	"conclave/engine/operation"
+	"conclave/sql/catalog"
 )
 
 // This file is for `conclave race`, which returns to one state after each run, and skips the orders of

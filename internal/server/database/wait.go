@@ -6,8 +6,8 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/sql/advisory"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/advisory"
+	"conclave/sql/sqlerr"
 )
 
 // A statement runs on the goroutine of its connection, with DB's mutex. It releases the mutex while

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"conclave/engine"
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // waitingGenerator makes up transactions at READ COMMITTED that often wait for each other's locks, and whose

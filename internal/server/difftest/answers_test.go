@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/sql/parse"
+	"conclave/sql/parse"
 )
 
 const (

@@ -15,9 +15,9 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"conclave/internal/testutil/pgtest"
 	"conclave/repl/lang"
 	"conclave/scripts"
+	"conclave/util/testutil/pgtest"
 )
 
 // claim is what a lesson or HELP says about PostgreSQL, and a run that shows it on a real server.

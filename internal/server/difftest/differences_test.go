@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/rulefile"
+	"conclave/util/testutil/rulefile"
 )
 
 // The rule files in testdata/differences have a schedule for each difference that sql.md lists. A

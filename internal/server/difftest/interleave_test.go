@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // This file runs two transactions in a random interleaving on conclave and on PostgreSQL. After

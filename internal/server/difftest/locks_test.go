@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // This file runs random schedules of two or three sessions, with savepoints, DDL and table locks, on

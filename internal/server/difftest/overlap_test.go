@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // These tests overlap two random transactions that change or use a sequence or an enum, in each dialect,

@@ -13,11 +13,11 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"conclave/internal/sql/parse"
 	"conclave/repl"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/sql/parse"
 )
 
 // prompt runs queries as a script does, in the sessions a, b and c. Its statuses have the format of

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/repl/golden"
+	"conclave/util/testutil/golden"
 )
 
 // An .answers file has PostgreSQL's answers to some test cases, which empty lines separate:

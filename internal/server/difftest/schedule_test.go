@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/session"
+	"conclave/util/testutil/testsize"
 )
 
 // A .schedules file has fixed schedules of three sessions, separated by empty lines:

@@ -17,8 +17,8 @@ import (
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
 	"conclave/internal/server/pgwire"
-	"conclave/internal/testutil/pgtest"
 	"conclave/repl/session"
+	"conclave/util/testutil/pgtest"
 )
 
 var (

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/testutil/testsize"
+	"conclave/util/testutil/testsize"
 )
 
 // outputSetting is a setting that changes how values are read or written.

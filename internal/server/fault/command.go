@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/parse"
+	"conclave/sql/sqlerr"
 )
 
 // help is the answer to HELP FAULT.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"conclave/internal/sql/parse"
-	"conclave/internal/text/phrase"
+	"conclave/sql/parse"
+	"conclave/util/text/phrase"
 )
 
 // retryWindow is how soon after an ambiguous commit a transaction must begin to count as its retry.

@@ -17,9 +17,9 @@ import (
 	"strconv"
 	"strings"
 
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
+	"conclave/sql/parse"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
 )
 
 // Kind is a failure that an application must be able to handle.

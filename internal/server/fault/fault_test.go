@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"conclave/internal/sql/types"
+	"conclave/sql/types"
 )
 
 func TestParse(t *testing.T) {

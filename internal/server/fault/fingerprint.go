@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"strings"
 
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/types"
-	"conclave/internal/text/lazy"
+	"conclave/sql/parse"
+	"conclave/sql/types"
+	"conclave/util/text/lazy"
 )
 
 // Bounds on the integers that are kept of a statement's result, and of a fingerprint.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/sql/types"
+	"conclave/sql/types"
 )
 
 func TestMalformedFaults(t *testing.T) {

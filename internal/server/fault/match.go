@@ -5,7 +5,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"conclave/internal/text/lazy"
+	"conclave/util/text/lazy"
 )
 
 const whiteSpace = " \t\r\n"

@@ -1,6 +1,6 @@
 package fault
 
-import "conclave/internal/text/phrase"
+import "conclave/util/text/phrase"
 
 // MaxReported is the number of findings of one kind that a report describes.
 const MaxReported = 5

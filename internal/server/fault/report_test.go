@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"conclave/internal/sql/types"
+	"conclave/sql/types"
 )
 
 // command runs a command, and returns its rows, its SQLSTATE, or "other" if it is no Command.

@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/types"
-	"conclave/internal/text/lazy"
+	"conclave/sql/parse"
+	"conclave/sql/types"
+	"conclave/util/text/lazy"
 )
 
 // Bounds on what the log keeps of a statement after its transaction has ended.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/lazy"
-	"conclave/internal/text/phrase"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/lazy"
+	"conclave/util/text/phrase"
 )
 
 // maxLoggedStatements bounds what the log keeps of one transaction.

@@ -3,8 +3,8 @@ package fault
 import (
 	"fmt"
 
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/phrase"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/phrase"
 )
 
 // usage counts what has become of a fault, so that the report can say why it never fired. Faults

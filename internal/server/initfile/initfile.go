@@ -10,11 +10,11 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"conclave/explain/verdict"
 	"conclave/internal/server/database"
 	"conclave/internal/server/pgwire"
 	"conclave/internal/server/proxy"
 	"conclave/internal/server/statement"
-	"conclave/internal/verdict"
 	"conclave/repl/session"
 )
 

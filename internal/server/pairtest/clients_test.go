@@ -7,14 +7,14 @@ import (
 	"testing/synctest"
 	"time"
 
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/sqlerr"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/sql/conn"
+	"conclave/sql/sqlerr"
 )
 
 // reply is the result of a statement.

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/sql/schema"
-	"conclave/internal/sql/types"
+	"conclave/sql/schema"
+	"conclave/sql/types"
 )
 
 // state is the committed contents of a cluster, decoded from its keys without the executor or the catalog.

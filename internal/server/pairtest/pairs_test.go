@@ -10,7 +10,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 )
 
 var (

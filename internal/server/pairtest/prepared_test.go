@@ -4,7 +4,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 )
 
 // mustRun runs statements that must succeed without a wait.

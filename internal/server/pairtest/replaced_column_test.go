@@ -3,7 +3,7 @@ package pairtest
 import (
 	"testing"
 
-	"conclave/internal/engineapi/errcode"
+	"conclave/engine/errcode"
 )
 
 // PostgreSQL refuses both statements. The first leaves the data sound.

@@ -12,8 +12,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
 )
 
 var be = binary.BigEndian

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"time"
 
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
 )
 
 // CopyFormat holds the options of COPY.

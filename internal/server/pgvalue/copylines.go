@@ -3,7 +3,7 @@ package pgvalue
 import (
 	"bytes"
 
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/sqlerr"
 )
 
 // The lines of COPY's text and CSV formats. LF and CR LF always end a line. A CR alone ends lines

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/sql/types"
+	"conclave/sql/types"
 )
 
 // readInPieces returns the values of all rows with | between them, or the SQLSTATE of the error.

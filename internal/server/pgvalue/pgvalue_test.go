@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgtype"
 
-	"conclave/internal/sql/types"
+	"conclave/sql/types"
 )
 
 // TestBinaryFormat has pgx judge the binary format: it must decode to the same as the text does.

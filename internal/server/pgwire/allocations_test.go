@@ -12,7 +12,7 @@ import (
 	wire "github.com/jackc/pgx/v5/pgproto3"
 
 	"conclave/engine"
-	"conclave/repl/golden"
+	"conclave/util/testutil/golden"
 )
 
 const allocationTables = `CREATE TABLE t (id int PRIMARY KEY, a int, b int UNIQUE, s text, d numeric);

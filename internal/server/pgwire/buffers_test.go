@@ -12,7 +12,7 @@ import (
 
 	wire "github.com/jackc/pgx/v5/pgproto3"
 
-	"conclave/internal/sql/memory"
+	"conclave/sql/memory"
 )
 
 // A connection reuses its messages, its unnamed portal, its call and its buffers. Nothing of one use

@@ -14,10 +14,10 @@ import (
 	"conclave/engine"
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
-	"conclave/internal/sessionapi/traffic"
-	"conclave/internal/sql/exec"
-	"conclave/internal/sql/sqlerr"
 	"conclave/repl/session"
+	"conclave/repl/session/traffic"
+	"conclave/sql/exec"
+	"conclave/sql/sqlerr"
 )
 
 // These tests run on the fake clock of package synctest, so they take no time, and can compare

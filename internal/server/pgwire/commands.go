@@ -3,8 +3,8 @@ package pgwire
 import (
 	"strconv"
 
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/text/lazy"
+	"conclave/sql/sqlerr"
+	"conclave/util/text/lazy"
 )
 
 // This file has what only conclave's own statements need of the protocol.

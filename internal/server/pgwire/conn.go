@@ -14,10 +14,10 @@ import (
 
 	"conclave/internal/server/database"
 	"conclave/internal/server/fault"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/memory"
-	"conclave/internal/sql/params"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/conn"
+	"conclave/sql/memory"
+	"conclave/sql/params"
+	"conclave/sql/sqlerr"
 )
 
 // connection is one client's connection.

@@ -12,13 +12,13 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"conclave/internal/server/pgvalue"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/exec"
-	"conclave/internal/sql/params"
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/schema"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
+	"conclave/sql/conn"
+	"conclave/sql/exec"
+	"conclave/sql/params"
+	"conclave/sql/parse"
+	"conclave/sql/schema"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
 )
 
 // copyBatch is the number of rows that COPY FROM inserts at a time. Other connections run between

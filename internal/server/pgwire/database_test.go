@@ -14,9 +14,9 @@ import (
 
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
-	"conclave/internal/sessionapi/live"
-	"conclave/internal/sql/sqlerr"
 	"conclave/repl/session"
+	"conclave/repl/session/live"
+	"conclave/sql/sqlerr"
 )
 
 // These tests cover package database, through connections.

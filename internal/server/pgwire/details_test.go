@@ -12,9 +12,9 @@ import (
 
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
-	"conclave/internal/sql/memory"
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/session"
+	"conclave/sql/memory"
+	"conclave/util/testutil/testsize"
 )
 
 func newLanguage() database.Language { return console.New(session.Config{}) }

@@ -7,10 +7,10 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"conclave/internal/server/pgvalue"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/schema"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
+	"conclave/sql/conn"
+	"conclave/sql/schema"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
 )
 
 // The extended query protocol: Parse creates a prepared statement, Bind makes a portal of it,

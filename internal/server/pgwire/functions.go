@@ -3,10 +3,10 @@ package pgwire
 import (
 	"time"
 
-	"conclave/internal/sql/builtin"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
+	"conclave/sql/builtin"
+	"conclave/sql/conn"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
 )
 
 // functions returns the SQL functions that only a socket has.

@@ -1,7 +1,7 @@
 package pgwire
 
 import (
-	"conclave/internal/sql/memory"
+	"conclave/sql/memory"
 	"context"
 	"errors"
 	"fmt"

@@ -8,8 +8,8 @@ import (
 
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
-	"conclave/internal/sessionapi/live"
 	"conclave/repl/session"
+	"conclave/repl/session/live"
 )
 
 // observeListing returns a function that returns the statements that a dashboard has got, one a line.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"conclave/internal/sql/memory"
-	"conclave/internal/testutil/testsize"
+	"conclave/sql/memory"
+	"conclave/util/testutil/testsize"
 )
 
 const megabyteString = "(SELECT repeat('a', 1000000) s) x"

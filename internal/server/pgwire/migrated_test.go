@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgtype"
 
-	"conclave/internal/sql/catalog"
+	"conclave/sql/catalog"
 )
 
 // schemaOrigins has ways to arrive at one table. Each line is a query, or RESTART.

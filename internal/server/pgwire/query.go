@@ -8,11 +8,11 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"conclave/internal/server/pgvalue"
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/schema"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
+	"conclave/sql/conn"
+	"conclave/sql/parse"
+	"conclave/sql/schema"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
 )
 
 // handleQuery runs a simple query. Its statements are parsed first, and share an implicit

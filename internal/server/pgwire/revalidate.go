@@ -1,8 +1,8 @@
 package pgwire
 
 import (
-	"conclave/internal/sql/conn"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/conn"
+	"conclave/sql/sqlerr"
 )
 
 // PostgreSQL plans an outdated statement again at Bind, and conclave at Execute, which saves each

@@ -11,7 +11,7 @@ import (
 
 	"conclave/internal/server/database"
 	"conclave/internal/server/statement"
-	"conclave/internal/sql/conn"
+	"conclave/sql/conn"
 )
 
 // RunScript runs a .sql file, as statement.Script reads it.

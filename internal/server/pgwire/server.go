@@ -32,7 +32,7 @@ import (
 	"conclave/internal/server/child"
 	"conclave/internal/server/database"
 	"conclave/internal/server/frame"
-	"conclave/internal/sql/params"
+	"conclave/sql/params"
 )
 
 // The limits of a server. docs/reference/serve.md lists them.

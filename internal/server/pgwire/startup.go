@@ -13,8 +13,8 @@ import (
 	"github.com/xdg-go/scram"
 
 	"conclave/internal/server/database"
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/sql/sqlerr"
+	"conclave/repl/session/remote"
+	"conclave/sql/sqlerr"
 )
 
 const (

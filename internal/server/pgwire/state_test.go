@@ -8,8 +8,8 @@ import (
 	wire "github.com/jackc/pgx/v5/pgproto3"
 
 	"conclave/internal/server/database"
-	"conclave/internal/sql/memory"
-	"conclave/internal/testutil/testsize"
+	"conclave/sql/memory"
+	"conclave/util/testutil/testsize"
 )
 
 // These tests cover the guards and the limits of a connection's state.

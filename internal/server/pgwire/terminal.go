@@ -6,9 +6,9 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"conclave/internal/sessionapi/remote"
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/sqlerr"
+	"conclave/repl/session/remote"
+	"conclave/sql/parse"
+	"conclave/sql/sqlerr"
 )
 
 // This file serves `conclave connect`. Package remote describes its messages.

@@ -11,7 +11,7 @@ import (
 	"conclave/internal/server/fault"
 	"conclave/internal/server/frame"
 	"conclave/internal/server/statement"
-	"conclave/internal/sql/types"
+	"conclave/sql/types"
 )
 
 // conn is a client's connection, with its connection to the upstream.

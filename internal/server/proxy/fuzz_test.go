@@ -15,7 +15,7 @@ import (
 
 	"conclave/internal/server/frame"
 	"conclave/internal/server/statement"
-	"conclave/internal/testutil/fuzzseed"
+	"conclave/util/testutil/fuzzseed"
 )
 
 // memorySocket is one end of a connection. Its input is what has been pushed.

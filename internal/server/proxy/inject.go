@@ -10,7 +10,7 @@ import (
 	"conclave/internal/server/fault"
 	"conclave/internal/server/frame"
 	"conclave/internal/server/statement"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/sqlerr"
 )
 
 // All functions of this file are called while the queue is empty and the output is held.

@@ -15,7 +15,7 @@ import (
 
 	"conclave/internal/server/fault"
 	"conclave/internal/server/frame"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/sqlerr"
 )
 
 // The proxy knows no credentials of its own: it relays the exchange by which the upstream

@@ -21,7 +21,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"conclave/internal/testutil/pgtest"
+	"conclave/util/testutil/pgtest"
 )
 
 func TestUpstreamErrorsOmitPassword(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 	"github.com/jackc/pgservicefile"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"conclave/internal/text/kvtext"
+	"conclave/util/text/kvtext"
 )
 
 // params holds the parameters that a connection string or its service names. pgconn reads them too,

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"conclave/internal/server/frame"
-	"conclave/internal/testutil/pgtest"
+	"conclave/util/testutil/pgtest"
 )
 
 const schema = `CREATE TABLE t (n int);

@@ -9,8 +9,8 @@ import (
 	"conclave/internal/server/fault"
 	"conclave/internal/server/pgvalue"
 	"conclave/internal/server/statement"
-	"conclave/internal/sql/sqlerr"
-	"conclave/internal/sql/types"
+	"conclave/sql/sqlerr"
+	"conclave/sql/types"
 )
 
 // prepared is a prepared statement.

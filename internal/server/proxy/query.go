@@ -11,7 +11,7 @@ import (
 	"conclave/internal/server/fault"
 	"conclave/internal/server/frame"
 	"conclave/internal/server/statement"
-	"conclave/internal/sql/parse"
+	"conclave/sql/parse"
 )
 
 // query is a simple query. PostgreSQL would run it to its end, commits included. So if a fault

@@ -13,7 +13,7 @@ import (
 	"conclave/internal/server/fault"
 	"conclave/internal/server/frame"
 	"conclave/internal/server/statement"
-	"conclave/internal/sql/types"
+	"conclave/sql/types"
 )
 
 // relayReplies handles the upstream's messages until either connection fails. All functions that it

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"conclave/internal/server/frame"
-	"conclave/repl/golden"
+	"conclave/util/testutil/golden"
 )
 
 // tap relays one connection to a server. sent yields what the client has sent, once it has closed.

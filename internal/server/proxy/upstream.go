@@ -19,7 +19,7 @@ import (
 
 	"conclave/internal/server/child"
 	"conclave/internal/server/frame"
-	"conclave/internal/sql/sqlerr"
+	"conclave/sql/sqlerr"
 )
 
 // defaultConnectTimeout is in seconds. libpq has no limit by default.

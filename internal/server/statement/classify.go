@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/sql/parse"
+	"conclave/sql/parse"
 )
 
 // words reads the tokens of one statement.

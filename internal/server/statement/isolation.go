@@ -3,7 +3,7 @@ package statement
 import (
 	"strings"
 
-	"conclave/internal/sql/parse"
+	"conclave/sql/parse"
 )
 
 // DefaultIsolation is the parameter that holds the isolation level of a connection's transactions.

@@ -8,7 +8,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
-	"conclave/internal/sql/parse"
+	"conclave/sql/parse"
 )
 
 // harmlessCommands are the commands of psql that change no data.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/sql/parse"
-	"conclave/internal/testutil/fuzzseed"
+	"conclave/sql/parse"
+	"conclave/util/testutil/fuzzseed"
 )
 
 // Each byte of a fuzzed input selects one of these, so that most inputs have quotes and comments.

@@ -6,7 +6,7 @@ package statement
 import (
 	"strings"
 
-	"conclave/internal/sql/parse"
+	"conclave/sql/parse"
 )
 
 // Kind classifies a statement.

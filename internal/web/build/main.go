@@ -10,7 +10,7 @@
 //	   ▴▾      messages; types.d.ts lists them
 //	worker.js  runs the program in a Web Worker, on files in memory (files.js)
 //	   ▴▾      the global objects fs and conclave
-//	../wasm    with the *_js.go files of repl/terminal and internal/osfile/signals
+//	../wasm    with the *_js.go files of repl/terminal and util/osfile/signals
 //
 // The build also draws a still of the first page, and turns docs/ into manual.html (about.go).
 //
@@ -34,11 +34,11 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/course/exercise"
-	"conclave/internal/course/syllabus"
 	"conclave/internal/release/notices"
 	_ "conclave/repl" // provides exercise.List
-	"conclave/repl/lesson"
+	"conclave/repl/course/exercise"
+	"conclave/repl/course/lesson"
+	"conclave/repl/course/syllabus"
 	"conclave/scripts"
 )
 

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 
 	"conclave/internal/release/notices"
-	"conclave/internal/text/version"
+	"conclave/util/text/version"
 )
 
 // patches lists the libraries that have no code for a browser's terminal. Each is compiled from a

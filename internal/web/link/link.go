@@ -23,12 +23,12 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
-	"conclave/internal/osfile/paths"
-	"conclave/internal/text/lazy"
 	"conclave/repl"
 	"conclave/repl/command"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/osfile/paths"
+	"conclave/util/text/lazy"
 )
 
 // maxBytes limits the total size of a link's files. The page has the same limit.

@@ -7,7 +7,7 @@ import { storage } from "./storage.js";
 import { Terminal } from "./xterm.js";
 
 /**
- * Replaces the three of the 256 colours that internal/draw/palette uses. The list starts at 16.
+ * Replaces the three of the 256 colours that util/draw/palette uses. The list starts at 16.
  * @type {(green: string, amber: string, blue: string) => string[]}
  */
 const promptColours = (green, amber, blue) =>

@@ -28,7 +28,7 @@ interface Action { label: string; run: () => void }
  */
 interface StoredWork { version: 1; files: Record<string, string>; score: string; link?: string; time?: number }
 
-// The Go package internal/course/webpage documents the next eight types.
+// The Go package repl/course/webpage documents the next eight types.
 
 interface View {
   lesson?: Lesson; question?: Question; results?: string[]; nodes?: string[]; offers?: Offer[];

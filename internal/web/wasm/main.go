@@ -11,10 +11,10 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/course/webpage"
+	"conclave/internal/check"
 	"conclave/repl"
-	"conclave/repl/check"
 	"conclave/repl/command"
+	"conclave/repl/course/webpage"
 	"conclave/repl/explore"
 	"conclave/repl/lang"
 	"conclave/scripts"

@@ -7,11 +7,11 @@ import (
 	"errors"
 	"syscall/js"
 
-	"conclave/internal/course/webpage"
-	"conclave/internal/osfile/signals"
-	"conclave/internal/text/lazy"
+	"conclave/repl/course/webpage"
 	"conclave/repl/session"
 	"conclave/tui"
+	"conclave/util/osfile/signals"
+	"conclave/util/text/lazy"
 )
 
 // worker is the global object of ../page/worker.js.

@@ -6,10 +6,10 @@ import (
 	"encoding/json"
 	"os"
 
-	"conclave/internal/course/webpage"
-	"conclave/internal/osfile/signals"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/osfile/signals"
 )
 
 // sender returns a function that sends a value to the page as JSON, unless the page has it already.

@@ -15,7 +15,6 @@ import (
 
 	"conclave-stores/driver"
 	"conclave-stores/etcd"
-	"conclave-stores/internal/phrase"
 	"conclave-stores/postgres"
 	"conclave-stores/remote"
 	"conclave/engine"
@@ -23,6 +22,7 @@ import (
 	"conclave/repl/command"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // Exit codes, the same as conclave's.

@@ -8,7 +8,7 @@ import (
 
 	"conclave/repl/lang"
 
-	"conclave-stores/internal/phrase"
+	"conclave/util/text/phrase"
 )
 
 // Report is the result of running one script on the built-in engine and on a store (PostgreSQL or

@@ -16,8 +16,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	"conclave-stores/driver"
-	"conclave-stores/internal/phrase"
 	"conclave/engine"
+	"conclave/util/text/phrase"
 )
 
 // The values of a marker, the key that records a transaction's outcome. A sweep deletes old markers

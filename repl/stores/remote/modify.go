@@ -4,9 +4,9 @@ import (
 	"strconv"
 
 	"conclave-stores/driver"
-	"conclave-stores/internal/phrase"
 	"conclave/engine"
 	"conclave/repl/lang"
+	"conclave/util/text/phrase"
 )
 
 // modifier returns the value that a read-modify-write stores, or nil to delete the key. r has the

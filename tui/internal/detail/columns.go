@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/phrase"
+	"conclave/util/text/phrase"
 )
 
 // An SQL row is stored as its columns, of which some are quoted: name="Ann Lee" salary=9. An

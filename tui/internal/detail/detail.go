@@ -21,10 +21,10 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/text/phrase"
 	"conclave/repl/diagram"
 	"conclave/repl/result"
 	"conclave/tui/internal/focus"
+	"conclave/util/text/phrase"
 )
 
 // Isolated is the scene.Node.State of a node that a network partition separates from other nodes.

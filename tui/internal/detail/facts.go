@@ -1,12 +1,12 @@
 package detail
 
 import (
-	"conclave/internal/explain/sequence"
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/explain/why"
-	"conclave/internal/text/linear"
+	"conclave/explain/sequence"
+	"conclave/explain/txntrace"
+	"conclave/explain/why"
 	"conclave/repl/diagram"
 	"conclave/repl/result"
+	"conclave/util/text/linear"
 )
 
 // Voter is a node's participant in a transaction.

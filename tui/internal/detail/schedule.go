@@ -1,6 +1,6 @@
 package detail
 
-import "conclave/internal/sessionapi/play"
+import "conclave/repl/lang/play"
 
 // Schedule is the schedule that PLAY runs. In this file, a step is one of its operations. Steps is
 // empty if no schedule is shown.

@@ -2,7 +2,7 @@ package detail
 
 import (
 	"conclave/engine/view"
-	"conclave/internal/explain/recordtext"
+	"conclave/explain/recordtext"
 	"conclave/repl/diagram"
 )
 

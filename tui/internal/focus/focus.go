@@ -14,15 +14,14 @@ import (
 	"unicode"
 
 	"conclave/engine"
+	"conclave/engine/operation"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/keyrange"
-	"conclave/internal/engineapi/operation"
-	"conclave/internal/explain/sequence"
-	"conclave/internal/sessionapi/play"
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/phrase"
+	"conclave/explain/sequence"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 	"conclave/repl/result"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/phrase"
 )
 
 // Focus is the subject of a step. Each list starts with its most important item.
@@ -282,7 +281,7 @@ func (f *Focus) addNamesInWord(s *Step, text string) {
 // addKey adds a key, with its range and that range's node.
 func (f *Focus) addKey(s *Step, key string) {
 	if key != "" && len(f.Keys) < maxKeys {
-		r := keyrange.Of(s.Ranges, key)
+		r := view.RangeOf(s.Ranges, key)
 		add(&f.Keys, key)
 		add(&f.Ranges, r.Range)
 		add(&f.Nodes, r.Node)

@@ -8,9 +8,9 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/explain/sequence"
-	"conclave/internal/sessionapi/play"
+	"conclave/explain/sequence"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 	"conclave/repl/load"
 	"conclave/repl/result"
 	"conclave/tui/internal/focus"

@@ -3,8 +3,8 @@ package listsearch
 import (
 	"cmp"
 
-	"conclave/internal/text/phrase"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
+	"conclave/util/text/phrase"
 )
 
 // Source reads the lists that have more than a scene holds. The driver's Player implements it.

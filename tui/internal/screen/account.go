@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/explain/why"
-	"conclave/internal/text/kvtext"
+	"conclave/explain/txntrace"
+	"conclave/explain/why"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/text/kvtext"
 )
 
 // This file draws an account:

@@ -5,10 +5,10 @@ import (
 	"math"
 
 	"conclave/engine/view"
-	"conclave/internal/explain/sequence"
+	"conclave/explain/sequence"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
 )
 
 // The driver (package drive) builds a scene together with its facts. Another program can set only

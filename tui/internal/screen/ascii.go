@@ -1,9 +1,9 @@
 package screen
 
 import (
-	"conclave/internal/text/ascii"
-	"conclave/tui/canvas"
-	"conclave/tui/style"
+	"conclave/tui/internal/canvas"
+	"conclave/tui/internal/style"
+	"conclave/util/text/ascii"
 )
 
 // With State.IsASCII, the caller replaces the symbols of the finished frame. Only ≥ and ≤ are replaced

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"unicode"
 
-	"conclave/internal/text/ascii"
+	"conclave/util/text/ascii"
 )
 
 func TestMarksOfTheGlossaryStayDifferentInASCII(t *testing.T) {

@@ -4,9 +4,9 @@ import (
 	"math"
 	"strings"
 
-	"conclave/internal/text/phrase"
-	"conclave/tui/internal/grid"
-	"conclave/tui/style"
+	"conclave/tui/internal/layout"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 // drawCaption draws the text of the script's latest SAY statements:
@@ -24,7 +24,7 @@ func (p *painter) drawCaption() {
 // captionRows returns the rows of the caption. A long one loses its end, unless that is a question, which
 // cannot be answered without its choices. It then takes more of the screen, and loses its start.
 func (p *painter) captionRows() []string {
-	width, usualRows := grid.CaptionWidth(p.c.W), grid.CaptionLines(p.c.H)
+	width, usualRows := layout.CaptionWidth(p.c.W), layout.CaptionLines(p.c.H)
 	// The upper half of the screen is for the cards and the picture.
 	limit := p.c.H/2 - maxFooterRows
 	caption := p.ui.state.comparisonsOfEach(p.s.Caption)

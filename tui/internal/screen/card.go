@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"conclave/engine/view"
-	"conclave/internal/text/keyfit"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
+	"conclave/util/text/keyfit"
 )
 
 // card is the box that shows one node. It is a column of the table (card_rows.go).

@@ -7,12 +7,12 @@ import (
 	"strings"
 
 	"conclave/engine/view"
-	"conclave/internal/text/keyfit"
-	"conclave/internal/text/phrase"
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/text/keyfit"
+	"conclave/util/text/phrase"
 )
 
 // This file draws the table: its margin, and each card's entries and border. The top border has the

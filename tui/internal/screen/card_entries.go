@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 // entry is one item of a card: a phase, a key, a lock, a log record or a note.

@@ -9,10 +9,10 @@ import (
 
 	"conclave/engine/view"
 	"conclave/repl/diagram"
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
 )
 
 // cardWith returns the card of a node n1 with w columns of text. T1 is the subject; T2, r1, k and

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"conclave/engine/view"
-	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 // lockGroup is a locked key with all its holders, and its waiters in the order of its queue. Keys

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
-	"conclave/internal/protocol/timestamp"
-	"conclave/internal/text/keyfit"
-	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/text/keyfit"
+	"conclave/util/text/phrase"
 )
 
 // This file lists the tail of a node's WAL. A record wraps rather than lose a write. It is cut to

@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
-	"conclave/internal/draw/rafttable"
-	"conclave/internal/protocol/timestamp"
-	"conclave/internal/text/ascii"
-	"conclave/internal/text/phrase"
+	"conclave/explain/rafttable"
 	"conclave/tui/internal/detail"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/text/ascii"
+	"conclave/util/text/phrase"
 )
 
 // This file lists the entries that are about the node itself: its replicas, its clock and its

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"conclave/engine/view"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
 )
 
 // A card never shows a record of a transaction without the outcome that the node has logged.

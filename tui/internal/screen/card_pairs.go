@@ -3,10 +3,10 @@ package screen
 import (
 	"slices"
 
-	"conclave/internal/text/keyfit"
-	"conclave/internal/text/phrase"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/text/keyfit"
+	"conclave/util/text/phrase"
 )
 
 // This file fits a key and its value to few rows. A key is cut only once, by package keyfit, because

@@ -6,12 +6,12 @@ import (
 	"strings"
 
 	"conclave/engine/view"
-	"conclave/internal/explain/recordtext"
-	"conclave/internal/text/phrase"
+	"conclave/explain/recordtext"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 // This file lists a card's phases: what the node is doing in each transaction. They have two

@@ -9,14 +9,14 @@ import (
 	"testing"
 
 	"conclave/engine/view"
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/sessionapi/traffic"
+	"conclave/explain/txntrace"
 	"conclave/repl/diagram"
 	"conclave/repl/load"
-	"conclave/tui/canvas"
+	"conclave/repl/session/traffic"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
 )
 
 // Each entry names its part, so a part that overlaps another, or the border, loses one without

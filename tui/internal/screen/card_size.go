@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"conclave/tui/internal/detail"
-	"conclave/tui/internal/grid"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/layout"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
 )
 
 // The user can enlarge the selected card, and scroll it. While it is not scrolled, it shows its
@@ -57,10 +57,10 @@ func (p *painter) selectedCardSize() cardSize {
 
 // numCards returns how many nodes get a card.
 func (p *painter) numCards() int {
-	usual := grid.NumCards(p.c.W, len(p.s.Nodes))
+	usual := layout.NumCards(p.c.W, len(p.s.Nodes))
 	switch p.selectedCardSize() {
 	case halfScreen:
-		numInOtherHalf := p.c.W / 2 / grid.MinCardWidth
+		numInOtherHalf := p.c.W / 2 / layout.MinCardWidth
 		return min(usual, 1+numInOtherHalf)
 	case fullScreen:
 		return min(usual, 1)
@@ -74,7 +74,7 @@ func (p *painter) numCards() int {
 			numInvolved++
 		}
 	}
-	return max(usual, min(numInvolved, p.c.W/grid.MinCardWidth))
+	return max(usual, min(numInvolved, p.c.W/layout.MinCardWidth))
 }
 
 // selectedCard returns the card that the user has selected, or nil.

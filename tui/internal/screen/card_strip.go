@@ -2,10 +2,10 @@ package screen
 
 import (
 	"conclave/engine/view"
-	"conclave/internal/explain/recordtext"
-	"conclave/internal/text/phrase"
+	"conclave/explain/recordtext"
 	"conclave/tui/internal/detail"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 // The strip is the row above the table. It has the nodes for which the table has no room, each with

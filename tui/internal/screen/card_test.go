@@ -13,7 +13,7 @@ import (
 
 	"conclave/engine/view"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
 )
 
 // randomCard is a node in a scene, with the rows that the manual prescribes for it. Each item has a

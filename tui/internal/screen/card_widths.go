@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
-	"conclave/tui/internal/grid"
-	"conclave/tui/scene"
+	"conclave/tui/internal/layout"
+	"conclave/tui/internal/scene"
+	"conclave/util/text/phrase"
 )
 
 // This file divides the screen's columns among the cards. Each starts with an equal share. A card
@@ -104,7 +104,7 @@ func (p *painter) placeCards() {
 	equalShare := width / len(p.cards)
 	x := p.margin
 	for i, c := range p.cards {
-		evenX, _ := grid.Column(width, i, len(p.cards))
+		evenX, _ := layout.Column(width, i, len(p.cards))
 		c.x = x
 		c.lifelineX = clamp(p.margin+evenX+lifelineOffset, x+cornerWidth, x+c.w-1-cornerWidth)
 		c.isWide = c.w >= minWideWidth && (equalShare >= minWideWidth || c.isEnlarged)
@@ -131,7 +131,7 @@ func (p *painter) marginWidth() int {
 // widen divides some columns equally among the cards.
 func widen(cards []*card, columns int) {
 	for i, c := range cards {
-		_, share := grid.Column(columns, i, len(cards))
+		_, share := layout.Column(columns, i, len(cards))
 		c.w += share
 	}
 }

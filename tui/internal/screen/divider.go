@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/phrase"
 )
 
 // divider is the line between the picture and the results, with the text that interrupts it:

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"conclave/repl/diagram"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
 )
 
 // deadlock returns a scene with a wait-for cycle of two transactions.

@@ -3,9 +3,9 @@ package screen
 import (
 	"fmt"
 
-	"conclave/internal/text/phrase"
 	"conclave/tui/internal/listsearch"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
+	"conclave/util/text/phrase"
 )
 
 // This file has the filters of the lists, and words what they have found. Package listsearch applies them.

@@ -3,10 +3,10 @@ package screen
 import (
 	"cmp"
 
-	"conclave/internal/text/phrase"
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
+	"conclave/tui/internal/style"
 	"conclave/tui/internal/widget"
-	"conclave/tui/style"
+	"conclave/util/text/phrase"
 )
 
 // This file draws the footer:

@@ -1,8 +1,8 @@
 package screen
 
 import (
-	"conclave/internal/text/phrase"
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
+	"conclave/util/text/phrase"
 )
 
 // The widths that all parts of the screen share.

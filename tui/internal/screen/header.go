@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"strconv"
 
-	"conclave/internal/text/phrase"
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
 	"conclave/tui/internal/widget"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/util/text/phrase"
 )
 
 // drawHeader draws the first row:

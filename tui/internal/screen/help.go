@@ -5,9 +5,9 @@ import (
 
 	"github.com/charmbracelet/bubbles/key"
 
-	"conclave/internal/text/phrase"
+	"conclave/tui/internal/style"
 	"conclave/tui/internal/widget"
-	"conclave/tui/style"
+	"conclave/util/text/phrase"
 )
 
 // helpLines returns the lines of the help for an overlay of width w: the meanings of the terms on

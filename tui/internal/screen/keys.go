@@ -4,15 +4,15 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/explain/sequence"
-	"conclave/internal/text/keyfit"
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/phrase"
+	"conclave/explain/sequence"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/tui/internal/detail"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/text/keyfit"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/phrase"
 )
 
 // A scene has whole keys, and only drawing cuts them (package keyfit). Each key is told from all the

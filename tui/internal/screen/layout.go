@@ -3,8 +3,8 @@ package screen
 import (
 	"slices"
 
-	"conclave/tui/canvas"
-	"conclave/tui/internal/grid"
+	"conclave/tui/internal/canvas"
+	"conclave/tui/internal/layout"
 )
 
 // This file divides the screen's rows. The header, the strip, the divider and the footer have the
@@ -15,7 +15,7 @@ import (
 const headerRows, maxFooterRows = 1, 2
 
 // minRegionRows is the least height of the cards (their borders and one row), and of the picture.
-const minRegionRows = grid.MinRows
+const minRegionRows = layout.MinRows
 
 // paddedPictureRows is the height that an empty picture asks for.
 const paddedPictureRows = 6
@@ -107,7 +107,7 @@ func (p *painter) layOut() {
 
 // sharedRows returns the rows that the table's parts, the picture and the text divide.
 func (p *painter) sharedRows() int {
-	footerRows := grid.FooterRows(p.c.H, p.ui.state.Prompt.IsShown)
+	footerRows := layout.FooterRows(p.c.H, p.ui.state.Prompt.IsShown)
 	return p.c.H - headerRows - p.stripRows() - p.borderRows() - footerRows
 }
 
@@ -215,7 +215,7 @@ func (p *painter) claimOfText(otherRows int, results levelRows) claim {
 
 func (p *painter) usualTextRows() int {
 	const dividerRows = 1
-	return dividerRows + grid.UsualTextRows(p.c.H, p.hasCaptions())
+	return dividerRows + layout.UsualTextRows(p.c.H, p.hasCaptions())
 }
 
 func (p *painter) placeRegions(granted heights) {

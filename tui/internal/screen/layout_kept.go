@@ -4,8 +4,8 @@ import (
 	"cmp"
 
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
 )
 
 // This file carries the table's heights from one frame to the next.

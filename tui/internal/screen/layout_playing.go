@@ -6,7 +6,7 @@ import (
 
 	"conclave/engine/view"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
 )
 
 // While a statement plays, the cards' widths follow from what does not change: the statement's first

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/keyfit"
-	"conclave/internal/text/phrase"
-	"conclave/tui/canvas"
-	"conclave/tui/style"
+	"conclave/tui/internal/canvas"
+	"conclave/tui/internal/style"
+	"conclave/util/text/keyfit"
+	"conclave/util/text/phrase"
 )
 
 // This file has the lines of which overlays, lists and the results consist, and wraps plain text

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strconv"
 
-	"conclave/internal/text/lazy"
-	"conclave/internal/text/phrase"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/text/lazy"
+	"conclave/util/text/phrase"
 )
 
 // This file has the three lists that replace the picture while the user has selected them. The

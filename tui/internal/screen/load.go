@@ -1,8 +1,8 @@
 package screen
 
 import (
-	"conclave/tui/canvas"
-	"conclave/tui/style"
+	"conclave/tui/internal/canvas"
+	"conclave/tui/internal/style"
 )
 
 // drawLoad draws the report of LOAD, the statement that runs a workload:

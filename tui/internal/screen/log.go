@@ -5,10 +5,10 @@ import (
 	"strconv"
 
 	"conclave/engine/view"
-	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 // This file formats the records of a write-ahead log, for the cards and the overlay:

@@ -5,8 +5,8 @@ import (
 
 	"conclave/engine/view"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
 )
 
 func TestInkOfRecords(t *testing.T) {

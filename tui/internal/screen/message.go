@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"conclave/engine/view"
-	"conclave/internal/text/phrase"
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 // This file draws a message as an arrow whose head moves while the message is in flight. Words is

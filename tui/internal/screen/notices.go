@@ -3,9 +3,9 @@ package screen
 import (
 	"strings"
 
-	"conclave/internal/text/phrase"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 // This file has the lines that follow the results:

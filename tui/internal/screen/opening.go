@@ -1,8 +1,8 @@
 package screen
 
 import (
-	"conclave/internal/text/phrase"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 // Opening is the title page of a lesson, a script that teaches one topic. Heading is a dim line

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/internal/text/phrase"
-	"conclave/tui/canvas"
-	"conclave/tui/style"
+	"conclave/tui/internal/canvas"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 // An overlay is a window with a title, on top of the rest of the screen. Its content

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 
-	"conclave/internal/protocol/timestamp"
-	"conclave/internal/text/phrase"
+	"conclave/engine/protocol/timestamp"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/listsearch"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 // This file formats the content of each kind of overlay as lines. The functions whose names end in

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"conclave/tui/internal/listsearch"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
 )
 
 // overlayState is the part of an Overlay that package panel does not export.

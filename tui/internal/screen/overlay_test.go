@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"conclave/repl/diagram"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
 )
 
 func TestWrapLineKeepsTableColumns(t *testing.T) {

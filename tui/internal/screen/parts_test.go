@@ -7,16 +7,16 @@ import (
 	"time"
 
 	"conclave/engine/view"
-	"conclave/internal/draw/rafttable"
-	"conclave/internal/explain/why"
-	"conclave/internal/sessionapi/play"
-	"conclave/internal/sessionapi/traffic"
+	"conclave/explain/rafttable"
+	"conclave/explain/why"
 	"conclave/repl/diagram"
+	"conclave/repl/lang/play"
 	"conclave/repl/result"
-	"conclave/tui/canvas"
+	"conclave/repl/session/traffic"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
 )
 
 // These tests draw one part of the screen, with several items or with too little room.

@@ -5,16 +5,16 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/draw/timeline"
-	"conclave/internal/text/linear"
-	"conclave/internal/text/phrase"
 	"conclave/repl"
 	"conclave/repl/lang"
 	"conclave/repl/result"
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/internal/grid"
-	"conclave/tui/style"
+	"conclave/tui/internal/layout"
+	"conclave/tui/internal/style"
+	"conclave/util/draw/timeline"
+	"conclave/util/text/linear"
+	"conclave/util/text/phrase"
 )
 
 // This file chooses the picture, and has two that are lines of text: the tables of statements, and
@@ -261,7 +261,7 @@ func (p *painter) timeline() picture {
 // first rows from scrolling out of view.
 func (p *painter) timelinePage(w int) timeline.Page {
 	const stripRows, verdictRows, dividerRows, resultRows = 1, 1, 1, 1
-	footerRows := grid.FooterRows(p.c.H, p.ui.state.Prompt.IsShown)
+	footerRows := layout.FooterRows(p.c.H, p.ui.state.Prompt.IsShown)
 	otherRows := headerRows + stripRows + titleRows + verdictRows + dividerRows + resultRows +
 		len(p.caption) + footerRows
 	fits := func(page timeline.Page) bool {

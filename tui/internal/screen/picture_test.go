@@ -7,17 +7,17 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/draw/timeline"
-	"conclave/internal/sessionapi/play"
-	"conclave/internal/sessionapi/traffic"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 	"conclave/repl/result"
 	"conclave/repl/schedule"
-	"conclave/tui/canvas"
+	"conclave/repl/session/traffic"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/draw/timeline"
 )
 
 func tableOf(numLines int) []*result.Result {

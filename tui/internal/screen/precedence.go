@@ -4,13 +4,13 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/sessionapi/play"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 	"conclave/repl/result"
 	"conclave/repl/schedule"
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
 )
 
 // The statement SCHEDULE analyses a textbook's schedule, such as r1(X) w2(X) c1. A verdict says

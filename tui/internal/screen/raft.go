@@ -6,16 +6,16 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine/protocol"
 	"conclave/engine/view"
-	"conclave/internal/draw/rafttable"
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/protocol"
-	"conclave/internal/text/phrase"
+	"conclave/explain/rafttable"
+	"conclave/explain/txntrace"
 	"conclave/repl/diagram"
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 // This file draws the Raft view of one range: a table of its replicas' logs (package rafttable),

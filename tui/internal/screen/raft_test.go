@@ -7,12 +7,12 @@ import (
 	"testing"
 
 	"conclave/engine/view"
-	"conclave/internal/draw/rafttable"
+	"conclave/explain/rafttable"
 	"conclave/repl/diagram"
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
 )
 
 func TestShortRaftTableKeepsTheSelectedReplica(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	_ "conclave/engine/enginetest/steady"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
 )
 
 // randomText generates user text, including control characters that a real scene never contains.

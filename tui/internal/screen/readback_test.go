@@ -10,13 +10,13 @@ import (
 	"testing"
 
 	"conclave/engine/view"
-	"conclave/internal/sessionapi/play"
-	"conclave/internal/testutil/testsize"
+	"conclave/repl/lang/play"
 	"conclave/repl/result"
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/testutil/testsize"
 )
 
 // These tests paint random scenes, and read them back from the characters. Each item must be shown

@@ -4,14 +4,14 @@ import (
 	"slices"
 	"strconv"
 
-	"conclave/internal/text/keyfit"
-	"conclave/internal/text/phrase"
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
 	"conclave/tui/internal/listsearch"
 	"conclave/tui/internal/resultlog"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/text/keyfit"
+	"conclave/util/text/phrase"
 )
 
 // This file has the list of all results, an overlay with a cursor:

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/internal/text/phrase"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 // This file chooses the results that are shown below the divider. result_columns.go formats them.

@@ -7,14 +7,14 @@ import (
 	"testing"
 	"time"
 
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/sessionapi/play"
-	"conclave/internal/sessionapi/traffic"
+	"conclave/explain/txntrace"
 	"conclave/repl/diagram"
-	"conclave/tui/canvas"
+	"conclave/repl/lang/play"
+	"conclave/repl/session/traffic"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
 )
 
 func resultsOf(p *painter, h int) string {

@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/internal/text/keyfit"
-	"conclave/internal/text/phrase"
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/text/keyfit"
+	"conclave/util/text/phrase"
 )
 
 // drawSaga draws the steps of a saga from left to right, as boxes: as many as fit around its

@@ -7,8 +7,8 @@ import (
 	"conclave/engine"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
 )
 
 // commitDiagram returns the diagram of a commit whose coordinator crashes at point, or does not

@@ -3,9 +3,9 @@ package screen
 import (
 	"cmp"
 
-	"conclave/internal/sessionapi/play"
+	"conclave/repl/lang/play"
 	"conclave/tui/internal/detail"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
 )
 
 // In this file, a step is one operation of the schedule that PLAY runs. A step is deferred while an

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/internal/text/keyfit"
-	"conclave/internal/text/phrase"
-	"conclave/tui/canvas"
-	"conclave/tui/layout"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/canvas"
+	"conclave/tui/internal/layout"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/text/keyfit"
+	"conclave/util/text/phrase"
 )
 
 // Screen renders a scene for a terminal of w columns and h rows. The result has h lines, none wider

@@ -12,9 +12,9 @@ import (
 	"pgregory.net/rapid"
 
 	"conclave/repl/diagram"
-	"conclave/repl/golden"
 	"conclave/tui/internal/screen"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/testutil/golden"
 )
 
 var plain = style.New("plain", style.NoColour)

@@ -1,8 +1,8 @@
 package screen
 
 import (
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
 )
 
 // visibleRange divides the lines of a picture into those that are scrolled off its top, those that

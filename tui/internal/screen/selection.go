@@ -1,8 +1,8 @@
 package screen
 
 import (
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
 )
 
 // This file moves the user's selection, UI.Focus. The selection is a panel and an item in it. The

@@ -6,11 +6,11 @@ import (
 	"slices"
 
 	"conclave/engine/view"
-	"conclave/internal/explain/sequence"
+	"conclave/explain/sequence"
 	"conclave/repl/diagram"
-	"conclave/tui/canvas"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/canvas"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
 )
 
 // The sequence diagram is below the cards, at which its lifelines start. It shows the transactions

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"conclave/engine/view"
-	"conclave/internal/explain/sequence"
-	"conclave/internal/text/phrase"
-	"conclave/tui/canvas"
-	"conclave/tui/style"
+	"conclave/explain/sequence"
+	"conclave/tui/internal/canvas"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 // This file draws the messages of the sequence diagram, as arrows between the lifelines of two

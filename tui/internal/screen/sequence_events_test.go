@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"conclave/engine/view"
-	"conclave/internal/explain/sequence"
-	"conclave/internal/explain/why"
+	"conclave/explain/sequence"
+	"conclave/explain/why"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
 )
 
 var (

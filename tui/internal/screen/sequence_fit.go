@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"conclave/internal/explain/sequence"
+	"conclave/explain/sequence"
 )
 
 // This file chooses the events of the sequence diagram. It takes their rounds in the order of

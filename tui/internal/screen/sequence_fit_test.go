@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"conclave/internal/explain/sequence"
+	"conclave/explain/sequence"
 	"conclave/tui/internal/detail"
 )
 

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"conclave/internal/explain/sequence"
-	"conclave/internal/text/phrase"
-	"conclave/tui/canvas"
+	"conclave/explain/sequence"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 // This file draws the margin of the sequence diagram, which has one text for each row:

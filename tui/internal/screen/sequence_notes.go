@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/explain/sequence"
-	"conclave/internal/text/phrase"
-	"conclave/tui/canvas"
-	"conclave/tui/style"
+	"conclave/explain/sequence"
+	"conclave/tui/internal/canvas"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 // This file draws the events of the sequence diagram that are not arrows. Each has a symbol, a

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"conclave/internal/explain/sequence"
+	"conclave/explain/sequence"
 )
 
 // This file puts the events of the sequence diagram in rows, so that each lifeline has its events

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/internal/explain/sequence"
-	"conclave/tui/canvas"
+	"conclave/explain/sequence"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
 )
 
 // painterWithCards returns a painter on which n1 to n4 have their lifelines in the columns 10, 30,

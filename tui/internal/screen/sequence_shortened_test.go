@@ -10,15 +10,15 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/protocol"
 	"conclave/engine/view"
-	"conclave/internal/explain/sequence"
-	"conclave/internal/explain/why"
-	"conclave/internal/protocol"
-	"conclave/internal/testutil/testsize"
+	"conclave/explain/sequence"
+	"conclave/explain/why"
 	"conclave/repl/diagram"
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
+	"conclave/util/testutil/testsize"
 )
 
 // These tests compare each shortened diagram with the events of the sequence model. They disregard

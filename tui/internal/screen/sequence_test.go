@@ -5,7 +5,7 @@ import (
 
 	"conclave/engine/view"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
+	"conclave/tui/internal/scene"
 )
 
 func TestMarginFits(t *testing.T) {

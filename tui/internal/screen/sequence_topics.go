@@ -3,10 +3,10 @@ package screen
 import (
 	"slices"
 
+	"conclave/engine/protocol"
 	"conclave/engine/view"
-	"conclave/internal/explain/sequence"
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/protocol"
+	"conclave/explain/sequence"
+	"conclave/explain/txntrace"
 )
 
 // This file gives each event of the sequence diagram its topic, and thereby its importance.

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"unicode"
 
-	"conclave/internal/draw/cells"
-	"conclave/internal/text/phrase"
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
+	"conclave/tui/internal/style"
 	"conclave/tui/internal/widget"
-	"conclave/tui/style"
+	"conclave/util/draw/cells"
+	"conclave/util/text/phrase"
 )
 
 // span is text in one style, and spans is a line of them. The pictures that the REPL can also print

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
 )
 
 // spansFrom returns a span for each part of text between two "^".

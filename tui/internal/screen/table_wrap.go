@@ -4,12 +4,11 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/explain/recordtext"
-	"conclave/internal/sessionapi/celltext"
-	"conclave/internal/text/keyfit"
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/phrase"
+	"conclave/explain/recordtext"
 	"conclave/repl/result"
+	"conclave/util/text/keyfit"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/phrase"
 )
 
 // This file fits a result's table that has long keys or values. Each is wrapped within its column:
@@ -58,12 +57,12 @@ func cellsOf(t *result.Table) (rows [][]string, hasLongData bool) {
 	rows = append(rows, heading)
 	for _, row := range t.Rows {
 		texts := make([]string, len(t.Columns))
-		record := celltext.RecordOf(t, row)
+		record := result.RecordOf(t, row)
 		for c, cell := range row {
-			text := celltext.Of(t, row, c)
+			text := result.CellText(t, row, c)
 			texts[c] = kvtext.Requote(text)
 			isData := t.Columns[c].Data || t.Columns[c].SQL
-			hasRestoredKey := record != nil && text != celltext.Format(t.Columns[c], cell)
+			hasRestoredKey := record != nil && text != result.FormatCell(t.Columns[c], cell)
 			hasLongData = hasLongData || hasRestoredKey || (isData && keyfit.IsLong(texts[c]))
 		}
 		hasLongData = hasLongData || (record != nil && recordtext.Omits(&record.Payload))

@@ -5,13 +5,13 @@ import (
 	"slices"
 	"time"
 
-	"conclave/internal/draw/timeline"
-	"conclave/internal/sessionapi/traffic"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
-	"conclave/tui/canvas"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/repl/session/traffic"
+	"conclave/tui/internal/canvas"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
+	"conclave/util/draw/timeline"
+	"conclave/util/text/phrase"
 )
 
 // This file draws the traffic view of a server. Each chart has a column for each second, the latest

@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"conclave/internal/sessionapi/traffic"
+	"conclave/repl/session/traffic"
 	"conclave/tui/internal/detail"
-	"conclave/tui/scene"
-	"conclave/tui/style"
+	"conclave/tui/internal/scene"
+	"conclave/tui/internal/style"
 )
 
 func TestTrafficView(t *testing.T) {

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"conclave/repl/diagram"
+	"conclave/tui/internal/layout"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/widget"
-	"conclave/tui/layout"
-	"conclave/tui/scene"
 )
 
 // UI is the view state: the selection, scroll positions, overlays and input lines. It holds no

@@ -3,8 +3,8 @@ package screen_test
 import (
 	"testing"
 
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/tui/scene"
 )
 
 // commandLineUI has the command line open, with completions.

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/keyfit"
-	"conclave/internal/text/phrase"
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/text/keyfit"
+	"conclave/util/text/phrase"
 )
 
 // This file draws the wait-for graph. Each transaction has one box. A wait between neighbours is an

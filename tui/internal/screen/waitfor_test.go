@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/tui/canvas"
+	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/detail"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
 )
 
 // graphOf returns a graph with a transaction for each digit of txns. In waits, "12" means that T1

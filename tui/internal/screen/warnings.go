@@ -3,10 +3,10 @@ package screen
 import (
 	"strings"
 
-	"conclave/internal/text/kvtext"
 	"conclave/repl/result"
 	"conclave/tui/internal/detail"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/text/kvtext"
 )
 
 // No message needs more than maxWarningRows of 80 columns. A fix may have a long value.

@@ -11,14 +11,14 @@ import (
 	"log"
 	"os"
 
-	"conclave/internal/course/webpage"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/drive"
+	"conclave/tui/internal/drive"
+	"conclave/tui/internal/picture"
 	"conclave/tui/internal/player"
 	"conclave/tui/internal/screen"
-	"conclave/tui/picture"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
 )
 
 const columns, rows = 80, 24

@@ -10,13 +10,13 @@ import (
 	"path/filepath"
 	"slices"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/osfile/paths"
-	"conclave/internal/text/textfile"
+	"conclave/engine/errcode"
+	"conclave/repl/course/lesson"
 	"conclave/repl/lang"
-	"conclave/repl/lesson"
 	"conclave/repl/session"
-	"conclave/tui/drive"
+	"conclave/tui/internal/drive"
+	"conclave/util/osfile/paths"
+	"conclave/util/text/textfile"
 )
 
 // Version is a script and the files that it runs, as they were at one time.

@@ -5,8 +5,8 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	"github.com/charmbracelet/lipgloss"
 
-	"conclave/internal/draw/cells"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/draw/cells"
 )
 
 // Binding returns a binding that the help shows with the given label and description.

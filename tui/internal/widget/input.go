@@ -9,10 +9,10 @@ import (
 	"github.com/charmbracelet/bubbles/textinput"
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/draw/cells"
-	"conclave/internal/text/kvtext"
-	"conclave/internal/text/phrase"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/draw/cells"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/phrase"
 )
 
 // Line is the state of a one-line text field. Its methods load it into a textinput.Model, which

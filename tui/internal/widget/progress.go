@@ -4,7 +4,7 @@ import (
 	"github.com/charmbracelet/bubbles/progress"
 	"github.com/muesli/termenv"
 
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
 )
 
 // ProgressBar renders a bar of width cells, of which the given fraction is filled. The filled part

@@ -16,7 +16,7 @@ import (
 	"github.com/charmbracelet/lipgloss"
 	"github.com/muesli/termenv"
 
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
 )
 
 // Span is text in one style, for the widgets and the rest of the screen alike. The struct has no

@@ -6,8 +6,8 @@ import (
 
 	"github.com/charmbracelet/bubbles/viewport"
 
-	"conclave/internal/draw/cells"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/draw/cells"
 )
 
 // Viewport is a viewport.Model whose content is lines of spans. The zero value is empty.

@@ -9,8 +9,8 @@ import (
 	"github.com/charmbracelet/bubbles/key"
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/internal/text/phrase"
-	"conclave/tui/style"
+	"conclave/tui/internal/style"
+	"conclave/util/text/phrase"
 )
 
 const family = "👩‍👩‍👧"

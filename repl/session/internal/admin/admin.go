@@ -9,15 +9,15 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/sql/schema"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
+	"conclave/repl/lang/warning"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/backend"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
+	"conclave/sql/schema"
+	"conclave/util/text/phrase"
 )
 
 // Host is what an Admin needs from the sessions.

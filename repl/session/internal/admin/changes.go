@@ -5,15 +5,15 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/protocol/repair"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/warning"
+	"conclave/engine/crashpoint"
+	"conclave/engine/errcode"
+	"conclave/engine/protocol/repair"
 	"conclave/repl/lang"
+	"conclave/repl/lang/warning"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // This file makes a statement say what it has done to the nodes, where its status does not imply that.

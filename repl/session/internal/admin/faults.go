@@ -7,15 +7,15 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/text/phrase"
-	"conclave/repl/explain"
+	"conclave/explain/txnname"
+	"conclave/repl/diagnosis"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // KillClear disarms all crash points.
@@ -117,7 +117,7 @@ func (a *Admin) Deliver(call *stmt.Call, st lang.Deliver) *result.Error {
 	from := a.cluster.TraceTotal()
 	err := a.act(call, func() error { return a.cluster.Deliver(uint64(st.Message)) })
 	if err == nil {
-		call.Tell(explain.Happened(a.cluster, from)...)
+		call.Tell(diagnosis.Happened(a.cluster, from)...)
 	}
 	return adviseRepeat(call, err)
 }

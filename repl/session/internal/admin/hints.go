@@ -6,13 +6,13 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/protocol"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/warning"
+	"conclave/engine/crashpoint"
+	"conclave/engine/protocol"
+	"conclave/explain/txnname"
+	"conclave/repl/lang/warning"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // armedTriggers returns the armed crash points, and then the breakpoints.

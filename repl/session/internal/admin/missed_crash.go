@@ -3,8 +3,8 @@ package admin
 import (
 	"slices"
 
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/repl/internal/warning"
+	"conclave/engine/crashpoint"
+	"conclave/repl/lang/warning"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"
 )

@@ -3,12 +3,12 @@ package admin
 import (
 	"strings"
 
-	"conclave/internal/engineapi/crashpoint"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/phrase"
+	"conclave/engine/crashpoint"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
+	"conclave/util/text/phrase"
 )
 
 // mainPoints are the crash points with which a lecture on two-phase commit starts, in the order of a commit.

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"conclave/engine/view"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/text/phrase"
+	"conclave/explain/txnname"
 	"conclave/repl/result"
+	"conclave/util/text/phrase"
 )
 
 // RemainingWrites returns a sentence, without a full stop, if a prepared participant has committed the

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/sql/parse"
-	"conclave/internal/sql/schema"
-	"conclave/internal/sql/types"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/stmt"
+	"conclave/sql/parse"
+	"conclave/sql/schema"
+	"conclave/sql/types"
 )
 
 // This file finds the statements that divide the keys of a one-phase commit, and keep the data.

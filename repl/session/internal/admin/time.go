@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/text/phrase"
-	"conclave/repl/explain"
-	"conclave/repl/internal/warning"
+	"conclave/repl/diagnosis"
 	"conclave/repl/lang"
+	"conclave/repl/lang/warning"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // Auto runs AUTO. ON resumes the statements that wait for STEP, unless the cluster is at a
@@ -84,7 +84,7 @@ func (a *Admin) eventDescriber(call *stmt.Call) func(engine.StepView) []string {
 	held, _ := a.cluster.PausedAt()
 	isAtStop := a.cluster.Tooling().AtStop()
 	return func(v engine.StepView) []string {
-		sentences := explain.Happened(a.cluster, v.Lines...)
+		sentences := diagnosis.Happened(a.cluster, v.Lines...)
 		if len(sentences) > 0 && held.Now {
 			sentences[0] = "continuing from the breakpoint"
 		} else if len(sentences) > 0 && isAtStop {
@@ -110,7 +110,7 @@ func (a *Admin) stepNode(call *stmt.Call, st lang.Step) *result.Error {
 	case err != nil:
 		return adviseRepeat(call, errs.From(err))
 	case v.Taken > 0:
-		call.Tell(explain.Happened(a.cluster, v.Lines...)...)
+		call.Tell(diagnosis.Happened(a.cluster, v.Lines...)...)
 	case st.Range != "":
 		call.Tell(fmt.Sprintf("no timer of %s runs on %s", st.Range, st.Node))
 	case st.Timer != "":

@@ -2,10 +2,10 @@ package admin
 
 import (
 	"conclave/engine"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // AddNode starts an empty node.

@@ -4,9 +4,9 @@ import (
 	"fmt"
 
 	"conclave/engine"
-	"conclave/internal/sessionapi/play"
-	"conclave/internal/sessionapi/txnname"
+	"conclave/explain/txnname"
 	"conclave/repl/lang"
+	"conclave/repl/lang/play"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"
 )

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/repl/internal/warning"
+	"conclave/repl/internal/service"
 	"conclave/repl/lang"
-	"conclave/repl/service"
+	"conclave/repl/lang/warning"
 )
 
 // checkCollected returns the warning, if any, that garbage collection has deleted a part of the

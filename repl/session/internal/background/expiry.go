@@ -7,13 +7,12 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/repl/internal/extension"
-	"conclave/repl/internal/retry"
 	"conclave/repl/lang"
 	"conclave/repl/once"
 	"conclave/repl/result"
+	"conclave/repl/retry"
 	"conclave/repl/saga"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
@@ -210,7 +209,7 @@ func (j *job) outageWait() (engine.Wait, bool) {
 }
 
 // StepSaga runs STEP SAGA, which moves the deadline of a saga to the present.
-func (r *Runner) StepSaga(x *stmt.Call, st extension.StepSaga) *result.Error {
+func (r *Runner) StepSaga(x *stmt.Call, st lang.StepSaga) *result.Error {
 	name := lang.Quote(st.Name)
 	if _, isKnown := r.sagas[st.Name]; !isKnown {
 		return errs.New(errcode.NoTxn, "there is no saga %s.", name).Advise("SAGAS lists them.")

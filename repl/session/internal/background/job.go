@@ -6,15 +6,15 @@ import (
 	"fmt"
 
 	"conclave/engine"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/retry"
 	"conclave/repl/lang"
 	"conclave/repl/once"
 	"conclave/repl/result"
+	"conclave/repl/retry"
 	"conclave/repl/saga"
 	"conclave/repl/session/internal/backend"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // job runs a once.Program: a saga statement, or a service's reaction to one change. It is both the

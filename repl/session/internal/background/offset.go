@@ -3,15 +3,15 @@ package background
 import (
 	"fmt"
 
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/warning"
+	"conclave/engine/errcode"
+	"conclave/repl/internal/service"
 	"conclave/repl/lang"
+	"conclave/repl/lang/warning"
 	"conclave/repl/once"
 	"conclave/repl/result"
-	"conclave/repl/service"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // This file relates a new service to the consumer offset that an earlier one has stored. The changes

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/protocol/repair"
+	"conclave/engine/protocol/repair"
 	"conclave/repl/saga"
 	"conclave/repl/session/internal/errs"
 )

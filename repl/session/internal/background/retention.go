@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/repl/internal/service"
 	"conclave/repl/lang"
-	"conclave/repl/service"
 )
 
 // retention keeps garbage collection from deleting the changes after the stored offsets, as a

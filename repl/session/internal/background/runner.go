@@ -10,19 +10,19 @@ import (
 	"fmt"
 
 	"conclave/engine"
-	"conclave/internal/text/phrase"
-	"conclave/repl/explain"
-	"conclave/repl/internal/retry"
-	"conclave/repl/internal/trait"
-	"conclave/repl/internal/warning"
+	"conclave/repl/diagnosis"
+	"conclave/repl/internal/service"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
+	"conclave/repl/lang/warning"
 	"conclave/repl/result"
+	"conclave/repl/retry"
 	"conclave/repl/saga"
-	"conclave/repl/service"
 	"conclave/repl/session/internal/backend"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
-	"conclave/repl/sql"
+	"conclave/sql/catalog"
+	"conclave/util/text/phrase"
 )
 
 // Host is what a Runner needs from the sessions.
@@ -46,7 +46,7 @@ type Host interface {
 	// AddSession returns the named session, creating it if necessary.
 	AddSession(name string) *stmt.Client
 	// Explainer returns the state from which WHY is explained.
-	Explainer() *explain.World
+	Explainer() *diagnosis.World
 	// SagaReturned is called when a saga statement has its result.
 	SagaReturned(run *SagaRun)
 	// Report queues a result of a service. fill completes it and returns its error.
@@ -61,7 +61,7 @@ type Runner struct {
 
 	store   backend.Store
 	cluster *engine.Cluster // nil on a real database
-	catalog *sql.Catalog
+	catalog *catalog.Catalog
 
 	jobs      jobSet
 	lockWaits lockWaits
@@ -83,7 +83,7 @@ type Runner struct {
 }
 
 // NewRunner returns an idle Runner. The caller must set Host.
-func NewRunner(store backend.Store, cluster *engine.Cluster, catalog *sql.Catalog) *Runner {
+func NewRunner(store backend.Store, cluster *engine.Cluster, catalog *catalog.Catalog) *Runner {
 	return &Runner{
 		store: store, cluster: cluster, catalog: catalog, frozenAt: engine.Never,
 		sagas: map[string]saga.Record{}, endings: map[string]sagaEnding{},

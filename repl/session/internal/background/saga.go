@@ -7,18 +7,18 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/phrase"
-	"conclave/internal/verdict"
-	"conclave/repl/internal/warning"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
+	"conclave/repl/lang/warning"
 	"conclave/repl/once"
 	"conclave/repl/result"
 	"conclave/repl/saga"
 	"conclave/repl/session/internal/backend"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // A saga is a sequence of transactions (steps), each with a compensation that undoes it. Package

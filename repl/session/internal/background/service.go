@@ -6,14 +6,14 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/text/phrase"
-	"conclave/repl/internal/retry"
+	"conclave/engine/errcode"
+	"conclave/repl/internal/service"
 	"conclave/repl/lang"
 	"conclave/repl/result"
-	"conclave/repl/service"
+	"conclave/repl/retry"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // consumer is a running service: a change feed consumer with a session of its own.

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // Timed is a statement scheduled by AFTER.

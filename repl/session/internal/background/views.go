@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/internal/text/phrase"
-	"conclave/repl/explain"
+	"conclave/repl/diagnosis"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/saga"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // SagaView is a snapshot of a saga.
@@ -304,12 +304,12 @@ func (j *job) why(activity string) string {
 		sequel := ", and reads " + lang.Quote(j.program.Key()) + " to learn what has committed"
 		return fmt.Sprintf("%s's %s waits: %s", j.client.Name, activity, j.runner.describeOutage(j.err, sequel))
 	}
-	on := &explain.Statement{Text: activity}
+	on := &diagnosis.Statement{Text: activity}
 	if j.ticket != nil {
 		on.Txn = j.txn.ID()
 		on.For, _ = j.ticket.Waits()
 	}
-	return j.runner.Host.Explainer().Statement(explain.Client{Name: j.client.Name, On: on})
+	return j.runner.Host.Explainer().Statement(diagnosis.Client{Name: j.client.Name, On: on})
 }
 
 func (c *consumer) why(r *Runner) string {

@@ -7,14 +7,13 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/osfile/paths"
-	"conclave/internal/protocol/repair"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/sql/sqlerr"
+	"conclave/engine/errcode"
+	"conclave/engine/protocol/repair"
+	"conclave/explain/txnname"
 	"conclave/repl/result"
 	"conclave/repl/saga"
-	"conclave/repl/sql"
+	"conclave/sql/sqlerr"
+	"conclave/util/osfile/paths"
 )
 
 // New returns an error with a code and a formatted message. A transaction is passed as a txnname.ID.
@@ -31,7 +30,7 @@ func From(err error) *result.Error {
 	if errors.As(err, &coded) {
 		return coded
 	}
-	if e, is := err.(*sql.Error); is {
+	if e, is := err.(*sqlerr.Error); is {
 		return &result.Error{Code: e.Code, Message: strings.TrimSpace(e.What + " " + e.Fix),
 			Advice: e.Fix, State: e.State, Constraint: e.Constraint, Table: e.Table,
 			Column: e.Column,

@@ -3,8 +3,7 @@ package inspect
 import (
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/verdict"
-	"conclave/internal/verdict/checklimit"
+	"conclave/explain/verdict"
 )
 
 // checkLimits returns what CHECK could not see. For a pass, it adds the damage that is no anomaly of the history.
@@ -12,10 +11,10 @@ func (in *Inspector) checkLimits(hasPassed bool) []verdict.Limit {
 	if in.Cluster == nil {
 		return in.externalLimits()
 	}
-	limits := checklimit.Of(in.Cluster)
+	limits := verdict.LimitsOf(in.Cluster)
 	if hasPassed {
 		limits = append(limits, in.unloggedAborts()...)
-		limits = append(limits, checklimit.ViolatedInvariants(in.Cluster)...)
+		limits = append(limits, verdict.ViolatedInvariants(in.Cluster)...)
 	}
 	return limits
 }

@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"conclave/engine"
-	"conclave/internal/protocol/timestamp"
+	"conclave/engine/protocol/timestamp"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"

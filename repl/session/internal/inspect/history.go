@@ -10,18 +10,16 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/cycles"
-	"conclave/internal/engineapi/anomalyname"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/text/phrase"
-	"conclave/internal/verdict/checklimit"
+	"conclave/engine/errcode"
+	"conclave/explain/verdict"
 	"conclave/repl/history"
-	"conclave/repl/internal/extension"
-	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
+	"conclave/repl/lang/warning"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/phrase"
 )
 
 // LevelOf returns the isolation level against which a CHECK statement checks the history.
@@ -56,16 +54,16 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 	defer in.allowCancel()()
 	search := in.search(LevelOf(st))
 	anomalies := search.Anomalies
-	limits := append(in.checkLimits(len(anomalies) == 0), checklimit.OfSearch(search)...)
+	limits := append(in.checkLimits(len(anomalies) == 0), verdict.LimitsOfSearch(search)...)
 	if in.Cancelled() {
 		return errs.New(errcode.Unavailable, "interrupted: the history is not checked.")
 	}
 	x.Result.Anomalies = []result.Anomaly{}
 	for _, a := range anomalies {
 		found := result.Anomaly{
-			Name: a.Name, Cycle: a.Cycle, Words: a.Words, CommonName: a.CommonName, TextbookName: anomalyname.Of(&a),
+			Name: a.Name, Cycle: a.Cycle, Words: a.Words, CommonName: a.CommonName, TextbookName: verdict.AnomalyName(&a),
 		}
-		*extension.SourceOf(&found) = a
+		found.Source = a
 		for _, id := range a.Txns {
 			found.Txns = append(found.Txns, phrase.Txn(id))
 		}
@@ -85,8 +83,8 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 	err := errs.New(errcode.Anomaly, "%s", DescribeAnomalies(x.Result.Anomalies))
 	for i := range anomalies {
 		if in.isLostUpdate(&anomalies[i]) {
-			x.Result.Anomalies[i].CommonName = anomalyname.LostUpdate
-			x.Result.Anomalies[i].TextbookName = anomalyname.LostUpdate
+			x.Result.Anomalies[i].CommonName = verdict.LostUpdate
+			x.Result.Anomalies[i].TextbookName = verdict.LostUpdate
 		}
 	}
 	return err
@@ -103,7 +101,7 @@ func (in *Inspector) search(level engine.Level) engine.AnomalySearch {
 // isLostUpdate reports whether the reader of a stale read has overwritten the write that it missed. The
 // cycle does not show that, because the order of the timestamps already closes it.
 func (in *Inspector) isLostUpdate(a *engine.Anomaly) bool {
-	if a.Name != "G-single" || anomalyname.Of(a) != anomalyname.StaleRead {
+	if a.Name != "G-single" || verdict.AnomalyName(a) != verdict.StaleRead {
 		return false
 	}
 	h, err := in.history()

@@ -6,15 +6,15 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/text/phrase"
+	"conclave/engine/errcode"
+	"conclave/explain/txnname"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/backend"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/phrase"
 )
 
 // Inspector is what the statements of this package read. It has no state of its own.

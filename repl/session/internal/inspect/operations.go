@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // History lists the reads and writes of all transactions, or those of one key. A scan is listed as

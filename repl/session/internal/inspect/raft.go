@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"conclave/engine/view"
-	"conclave/internal/draw/rafttable"
+	"conclave/explain/rafttable"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"

@@ -6,11 +6,11 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/protocol/timestamp"
-	"conclave/internal/text/keyfit"
+	"conclave/explain/txntrace"
 	"conclave/repl/lang"
+	"conclave/util/text/keyfit"
 )
 
 // TxnAt returns the transaction that WHY explains for the name of a node or else of a key, or 0. relation

@@ -9,14 +9,14 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/sessionapi/walrows"
-	"conclave/internal/text/phrase"
-	"conclave/repl/explain"
+	"conclave/repl/diagnosis"
 	"conclave/repl/lang"
 	"conclave/repl/result"
+	"conclave/repl/result/walrows"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // Each handler here fills in one table. A suffix gives a column's type: :n is a number, :b a
@@ -37,7 +37,7 @@ func (in *Inspector) Nodes(call *stmt.Call, _ lang.Nodes) *result.Error {
 
 // Txns lists the unfinished transactions.
 func (in *Inspector) Txns(call *stmt.Call, _ lang.Txns) *result.Error {
-	call.Note(explain.Precommitted(in.Cluster.InDoubt())...)
+	call.Note(diagnosis.Precommitted(in.Cluster.InDoubt())...)
 	t := call.Table("txn", "session", "state", "isolation", "mode", "coordinator", "start_ts:n")
 	for _, v := range in.Cluster.TxnViews() {
 		t.Add(phrase.Txn(v.Txn), stmt.OrAbsent(in.Owner(v.Txn)), v.State,

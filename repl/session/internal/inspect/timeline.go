@@ -4,15 +4,15 @@ import (
 	"path/filepath"
 	"strings"
 
-	"conclave/internal/draw/timeline"
-	"conclave/internal/draw/timeline/txns"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/text/phrase"
+	"conclave/engine/errcode"
+	"conclave/repl/diagram/txns"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/draw/timeline"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/phrase"
 )
 
 // timelineFormats maps a file extension to its renderer.

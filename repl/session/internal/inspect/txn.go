@@ -6,20 +6,20 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/explain/sequence"
-	"conclave/internal/explain/txntrace"
-	"conclave/internal/explain/why"
-	"conclave/internal/osfile/userfile"
-	"conclave/internal/text/linear"
-	"conclave/internal/text/phrase"
+	"conclave/explain/sequence"
+	"conclave/explain/txntrace"
+	"conclave/explain/why"
+	"conclave/repl/diagnosis"
 	"conclave/repl/diagram"
-	"conclave/repl/explain"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/osfile/userfile"
+	"conclave/util/text/linear"
+	"conclave/util/text/phrase"
 )
 
 // Status reports the outcome of a transaction, by default the session's last one.
@@ -63,18 +63,18 @@ func (in *Inspector) Status(x *stmt.Call, st lang.Status) *result.Error {
 // more or less than WHY. It returns "" if there is nothing to add.
 func (in *Inspector) statusNote(status *engine.StatusView) string {
 	if in.Cluster == nil {
-		return explain.Split(status)
+		return diagnosis.Split(status)
 	}
 	t := txntrace.Of(in.Cluster, status.Txn)
 	// With replicas, a COMMITTED record may be an entry that was overwritten.
 	if !t.HasBegun && in.Cluster.Replicas() == 1 {
-		return explain.Split(status)
+		return diagnosis.Split(status)
 	}
 	isOpen := status.Outcome == view.OutcomeUnknown || status.Outcome == view.OutcomeInDoubt
 	isDecided := t.HasBegun && t.Ending.IsDecided()
 	note := why.PartialCommit(t)
 	if status.Heuristics != nil {
-		note = explain.Split(status)
+		note = diagnosis.Split(status)
 	}
 	if status.Outcome == view.OutcomeAborted && t.HasBegun && !isDecided && note == "" {
 		return "no node knows that yet: STATUS reads all logs, and none has a commit"

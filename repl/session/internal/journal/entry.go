@@ -3,9 +3,8 @@ package journal
 import (
 	"time"
 
-	"conclave/repl/internal/extension"
-	"conclave/repl/internal/warning"
 	"conclave/repl/lang"
+	"conclave/repl/lang/warning"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"
 	"conclave/repl/sheet"
@@ -34,7 +33,7 @@ type Extra struct {
 
 	Missing []Missing // the changes after this entry that a replay would not make, in order
 
-	refusal *extension.Refusal // of the Statement, whose text does not include it
+	refusal *lang.Refusal // of the Statement, whose text does not include it
 }
 
 // Missing has the writes that the open transaction of a session lacks.

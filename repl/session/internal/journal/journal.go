@@ -10,7 +10,6 @@ import (
 	"encoding/binary"
 
 	"conclave/engine/blobs"
-	"conclave/repl/internal/extension"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/stmt"
 )
@@ -106,7 +105,7 @@ func (j *Journal) Append(e *Entry, text string) {
 		r.Stops, r.Elapsed, r.Result = e.Stops, e.Elapsed, e.Result
 	}
 	if e.Statement.IsSaved {
-		if refusal := extension.RefusalOf(e.Statement); refusal.Code != "" {
+		if refusal := lang.RefusalOf(e.Statement); refusal.Code != "" {
 			j.extraByID(e.ID).refusal = &refusal
 		}
 	}
@@ -243,7 +242,7 @@ func (j *Journal) withExtra(e Entry) Entry {
 		e.Extra = *extra
 	}
 	if e.refusal != nil {
-		e.Statement = extension.WithRefusal(e.Statement, e.refusal)
+		e.Statement = lang.WithRefusal(e.Statement, e.refusal)
 		e.Statement.IsSaved = true
 	}
 	e.Statement.Node = j.shared.nodes[e.ID]

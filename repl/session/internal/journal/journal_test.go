@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	_ "conclave/internal/testutil/testsize" // it makes garbage collections rarer
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"
+	_ "conclave/util/testutil/testsize" // it makes garbage collections rarer
 )
 
 // Every statement of every script in the repository must decode to the entry that was appended.

@@ -1,8 +1,8 @@
 package journal
 
 import (
-	"conclave/repl/internal/trait"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 )
 
 // Traits classifies a statement in one byte, so that a replay can skip it without parsing it.

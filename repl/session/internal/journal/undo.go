@@ -4,9 +4,9 @@ import (
 	"iter"
 	"strings"
 
-	"conclave/internal/text/phrase"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // FindUndo returns the index of the first entry that BACK undoes, or -1 if there is none. That is

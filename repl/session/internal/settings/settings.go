@@ -9,9 +9,8 @@ import (
 	"time"
 
 	"conclave/engine"
-	"conclave/internal/protocol"
-	"conclave/internal/protocol/timestamp"
-	"conclave/repl/internal/implied"
+	"conclave/engine/protocol"
+	"conclave/engine/protocol/timestamp"
 	"conclave/repl/lang"
 )
 
@@ -180,7 +179,7 @@ func (s *Settings) Apply(st lang.Set) {
 	case *Latency:
 		*f, s.ClusterLatency = Latency{st.Min.D, st.Max.D}, nil
 	}
-	for _, other := range implied.Sets(st) {
+	for _, other := range lang.ImpliedSets(st) {
 		s.Apply(other)
 	}
 }
@@ -193,7 +192,7 @@ func (s *Settings) TrackChoice(st lang.Set, isByUser bool) {
 	case "mode":
 		s.isModeChosen = isByUser
 	}
-	for _, other := range implied.Sets(st) {
+	for _, other := range lang.ImpliedSets(st) {
 		s.TrackChoice(other, false)
 	}
 }
@@ -276,7 +275,7 @@ func Diff(from, to Settings) (list []lang.Statement) {
 			from.Apply(set)
 			list = append(list, st)
 			// The settings that the statement has replaced are compared again at the end.
-			names = append(names, implied.Names(set)...)
+			names = append(names, lang.ImpliedNames(set)...)
 		}
 	}
 	return list

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"conclave/internal/testutil/testsize"
 	"conclave/repl/session"
+	"conclave/util/testutil/testsize"
 )
 
 const (

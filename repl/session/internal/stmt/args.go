@@ -5,11 +5,11 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/internal/engineapi/errcode"
-	"conclave/internal/sql/schema"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
+	"conclave/sql/schema"
 )
 
 // NodeName returns the name of a node, or NO_SUCH_NODE.

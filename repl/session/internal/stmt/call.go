@@ -7,12 +7,12 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/internal/sessionapi/txnname"
-	"conclave/internal/text/linear"
-	"conclave/internal/text/phrase"
+	"conclave/explain/txnname"
 	"conclave/repl/result"
 	"conclave/repl/saga"
 	"conclave/repl/session/internal/backend"
+	"conclave/util/text/linear"
+	"conclave/util/text/phrase"
 )
 
 // AtEnd, as the Time of a result, stands for the virtual time at which its statement ends.

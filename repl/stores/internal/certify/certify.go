@@ -13,9 +13,9 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"conclave-stores/internal/phrase"
 	"conclave-stores/internal/rpc"
 	"conclave/repl/lang"
+	"conclave/util/text/phrase"
 )
 
 // Config describes the participant to test.

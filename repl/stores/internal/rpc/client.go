@@ -15,7 +15,7 @@ import (
 
 	pb "conclave-stores/internal/transactionpb"
 
-	"conclave-stores/internal/phrase"
+	"conclave/util/text/phrase"
 )
 
 // Method is a method of TransactionService.

@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"conclave-stores/driver"
-	"conclave-stores/internal/phrase"
 	"conclave-stores/internal/rpc"
 	"conclave/engine"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // commit is one COMMIT. It implements session.ExternalCommit. The step numbers are those of the

@@ -10,13 +10,13 @@ import (
 	"unicode/utf8"
 
 	"conclave-stores/driver"
-	"conclave-stores/internal/phrase"
 	"conclave-stores/internal/rpc"
 	"conclave-stores/remote"
 	"conclave/engine"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/util/text/phrase"
 )
 
 // Participant is a service that implements transaction.proto. *rpc.Client is one.

@@ -1,0 +1,80 @@
+package verdict
+
+import (
+	"fmt"
+
+	"conclave/util/text/phrase"
+)
+
+// This file has the limits of EXPLORE.
+
+// SetupTransaction means that an explicit transaction was part of the set-up, which is not explored.
+type SetupTransaction struct {
+	notChecked
+	End                 string // the keyword that ends the transaction
+	FirstLine, LastLine int
+	NumMore             int // further such transactions
+}
+
+// Message implements Limit.
+func (l SetupTransaction) Message() string {
+	subject := fmt.Sprintf("main's BEGIN to %s in line %d", l.End, l.FirstLine)
+	if l.LastLine != l.FirstLine {
+		subject = fmt.Sprintf("main's BEGIN to %s in lines %d to %d", l.End, l.FirstLine, l.LastLine)
+	}
+	if l.NumMore > 0 {
+		subject += " and " + phrase.Count(l.NumMore, "more transaction")
+	}
+	return subject + " ran once, as set-up: to explore a transaction, give it a session of its own"
+}
+
+// AlwaysFails means that a statement has succeeded in no order, so its effects were not explored.
+type AlwaysFails struct {
+	notChecked
+	Statement       Statement
+	Error           StatementError
+	HasOtherErrors  bool
+	MayNotComplete  bool // in some orders it waits, is cancelled or does not run
+	IsSearchPartial bool
+}
+
+// Message implements Limit.
+func (l AlwaysFails) Message() string {
+	orders := "every order"
+	if l.IsSearchPartial {
+		orders += " tried"
+	}
+	if l.MayNotComplete {
+		orders += " in which it completes"
+	}
+	with := "with"
+	if l.HasOtherErrors {
+		with = "for example with"
+	}
+	return fmt.Sprintf("%v fails in %s, %s %v", l.Statement, orders, with, l.Error)
+}
+
+// UnreachedCrashPoint means that a KILL ... AT of the script has fired in no order.
+type UnreachedCrashPoint struct {
+	notChecked
+	Node, Point string
+	// IsRepeated is true if the script needs the point to be reached more than once.
+	IsRepeated bool
+}
+
+// Message implements Limit.
+func (l UnreachedCrashPoint) Message() string {
+	if l.IsRepeated {
+		return fmt.Sprintf("a crash of %s at %s does not happen in any order: it never reaches that point "+
+			"often enough", l.Node, l.Point)
+	}
+	return fmt.Sprintf("%s does not crash at %s in any order: it never reaches that point", l.Node, l.Point)
+}
+
+// InTerminalState is a limit of the check of a terminal state.
+type InTerminalState struct{ Limit }
+
+// Message implements Limit.
+func (l InTerminalState) Message() string {
+	return "at the end of at least one order, " + l.Limit.Message()
+}

@@ -1,0 +1,167 @@
+package why
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"conclave/engine"
+	"conclave/explain/txnname"
+	"conclave/explain/txntrace"
+	"conclave/util/text/keyfit"
+	"conclave/util/text/linear"
+	"conclave/util/text/phrase"
+)
+
+// Account says why a transaction is in its state.
+type Account struct {
+	Txn     uint64
+	State   txntrace.State
+	Summary string // one sentence, which can stand alone
+	Steps   []Step // at most maxSteps
+	Rule    string // the rule that applied, with its textbook name in parentheses; may be ""
+	Lesson  string // the name of the lesson on that rule; may be ""
+
+	// Faults holds the sequence numbers of the trace events of the faults that affected the transaction.
+	Faults []uint64
+	// IsSettled is true once there is an outcome, and every participant has learned it.
+	IsSettled bool
+	cost      string
+	// IsRolledBack is true if the trace shows no other cause of an abort than a ROLLBACK.
+	IsRolledBack bool
+	// Read is the predicate of the summary that says what a statement has read, or "".
+	Read string
+	// IsTruncated is true if the trace does not reach back to the transaction's beginning.
+	IsTruncated bool
+	hasAnomaly  bool
+	// Alternatives has the words, for linear text, of the wait-for cycles that its sentences draw with arrows.
+	Alternatives []linear.Alternative
+}
+
+// HasAnomaly reports whether an account names an anomaly that the transaction's isolation level has allowed.
+// It is no method, because programs can reach an Account.
+func HasAnomaly(a *Account) bool { return a.hasAnomaly }
+
+// IsDueToSkew reports whether the rule of an account is one of clock skew.
+func IsDueToSkew(a *Account) bool { return a.Lesson == ruleClockSkew.lesson }
+
+// Step is one numbered step of an account.
+type Step struct {
+	Text   string
+	Events []uint64 // the sequence numbers of the trace events that the text describes, ascending
+
+	// OfOther is the first operation of another transaction that the text describes, or nil. Events lacks those.
+	OfOther *txntrace.Event
+}
+
+// Of returns the account of a transaction. names may be nil.
+func Of(c *engine.Cluster, txn uint64, names txnname.Namer) *Account {
+	return From(txntrace.Of(c, txn), names)
+}
+
+// writer words the model of one transaction.
+type writer struct {
+	*txntrace.Txn
+	namer    txnname.Namer
+	fullName string // of the transaction, for its first mention
+	lineage  []*txntrace.Event
+	anomaly  *txntrace.Anomaly // or nil
+	read     string            // see Account.Read
+	keys     *keyfit.Set       // see quote
+	// isInSummary has the events that the first sentence describes. Their steps do not repeat the details.
+	isInSummary map[*txntrace.Event]bool
+	// alternatives becomes Account.Alternatives.
+	alternatives []linear.Alternative
+}
+
+// From returns the account of a transaction that has been read.
+func From(t *txntrace.Txn, names txnname.Namer) *Account {
+	w := &writer{Txn: t, namer: names, fullName: names.Full(t.ID), isInSummary: map[*txntrace.Event]bool{}}
+	if !w.HasBegun {
+		return w.truncatedAccount()
+	}
+	w.anomaly = t.Anomaly()
+	w.lineage = t.Lineage()
+	closing := cmp.Or(w.rule(), &rule{})
+	a := &Account{
+		Txn:          t.ID,
+		State:        t.Ending.State,
+		Summary:      w.summary(),
+		Rule:         w.nameAnchor(closing.text),
+		Lesson:       closing.lesson,
+		Faults:       txntrace.FaultsAmong(w.lineage),
+		IsSettled:    t.Ending.IsSettled(),
+		cost:         w.describeCost(t.Cost()),
+		IsRolledBack: w.isRolledBack(),
+		hasAnomaly:   w.anomaly != nil,
+	}
+	a.Read = w.read
+	a.Steps = w.steps(maxWords - countWords(a.Text()))
+	a.Alternatives = w.alternatives
+	return a
+}
+
+// StepOf returns the number of the step that describes a trace event, from 1, or 0 if none does.
+func (a *Account) StepOf(seq uint64) int {
+	for i, step := range a.Steps {
+		if _, found := slices.BinarySearch(step.Events, seq); found {
+			return i + 1
+		}
+	}
+	return 0
+}
+
+// Text returns the summary, the numbered steps, the rule and the cost, each on a line of its own.
+func (a *Account) Text() string {
+	lines := []string{a.Summary}
+	for i, step := range a.Steps {
+		lines = append(lines, fmt.Sprintf("%d. %s", i+1, step.Text))
+	}
+	lines = slices.DeleteFunc(append(lines, a.Rule, a.cost), func(line string) bool { return line == "" })
+	return strings.Join(lines, "\n")
+}
+
+// Cost returns a sentence with the messages and forced writes of the commit, or "" if there were none.
+func (a *Account) Cost() string { return a.cost }
+
+func (w *writer) describeCost(cost txntrace.Cost) string {
+	if cost.Messages == 0 {
+		return ""
+	}
+	label := "Cost"
+	if !w.IsOver() {
+		label = "Cost so far"
+	}
+	messages := phrase.Count(cost.Messages, "message")
+	if extra := cost.Inquiries + cost.Repeats; extra > 0 {
+		messages += fmt.Sprintf(" (%s for inquiries and repeats)", phrase.Number(extra))
+	}
+	text := fmt.Sprintf("%s: %s, %s.", label, messages, phrase.Count(cost.ForcedWrites, "forced write"))
+	hasPrintedCount := w.Events[0].Statement() == "BEGIN" && w.HasReportedCommit()
+	if hasPrintedCount && slices.ContainsFunc(w.Records, (*txntrace.Record).IsEntry) {
+		text += " COMMIT's figure can differ: it counts all traffic until its reply."
+	}
+	return text
+}
+
+func countWords(text string) int { return len(strings.Fields(text)) }
+
+// PartialCommit says where a split transaction has its writes, as in "partial commit: committed on n2, but its
+// writes on n3 are missing". It returns "" for any other.
+func PartialCommit(t *txntrace.Txn) string {
+	if !t.HasBegun || t.Ending.State != txntrace.Split {
+		return ""
+	}
+	w := &writer{Txn: t}
+	text := "partial commit: committed" + w.onNodes(t.Ending.Committed)
+	switch {
+	case len(t.Ending.Lacking) > 0:
+		return text + ", but its writes" + w.onNodes(t.Ending.Lacking) + " are missing"
+	case len(t.Ending.Committed) == len(t.Voters()):
+		return text + ", but aborted on its coordinator " + t.Coordinator.Node
+	case len(t.Ending.Committed) == 0:
+		return text + ", but aborted" + w.onNodes(t.Ending.Aborted)
+	}
+	return text + " only"
+}

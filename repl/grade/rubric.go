@@ -1,0 +1,231 @@
+package grade
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"conclave/repl/lang"
+	"conclave/util/text/lazy"
+	"conclave/util/text/textfile"
+)
+
+// A rubric is a .kv script that comments divide into parts. The statements before "# submission"
+// are the set-up, and the student's script runs at that line. Each "# task (2 points): NAME" starts
+// a task, whose expectations (EXPECT, or "=> value") test what the script has left behind.
+
+// Rubric is a parsed rubric.
+type Rubric struct {
+	File   string
+	Source []byte
+	Tasks  []Task
+
+	setup      []lang.Statement // before the submission
+	prologue   []lang.Statement // between the submission and the first task
+	markerLine int              // the line of `# submission`
+
+	// By line:
+	hints    map[int]string  // the hint in force
+	kinds    map[int]string  // the keyword of an EVENT, NO EVENT or NO ROW
+	patterns map[int]pattern // of an EVENT or NO EVENT
+
+	// listsEvents makes each Result include the event log.
+	listsEvents bool
+}
+
+// Task is a part of a rubric that earns its points if all of its expectations hold.
+type Task struct {
+	Name   string
+	Points float64
+
+	line        int // of its marker
+	stmts       []lang.Statement
+	hasPatterns bool
+}
+
+const taskSyntax = "# task (2 points): NAME"
+
+var (
+	submissionMarker = lazy.Regexp(`(?i)^#\s*submission\s*(#.*)?$`)
+	taskMarker       = lazy.Regexp(
+		`(?i)^#\s*task\s*\(\s*(\d{1,6}(?:\.\d{1,4})?)\s*points?\s*\)\s*:\s*(\S.*)$`)
+	// A mistyped marker would silently merge two tasks, so a comment that resembles one is an error.
+	nearTaskMarker = lazy.Regexp(`(?i)^#\s*task\s*(\d+\s*)?([(:]|points?\b|$)`)
+	hintMarker     = lazy.Regexp(`(?i)^#\s*hint\s*:\s*(\S.*)$`)
+	// The pair after the keyword tells it from a line of SQL that starts with a column named event.
+	patternKeyword = lazy.Regexp(`(?i)^[\s\pZ]*(event|no[\s\pZ]+(?:event|row))([\s\pZ]+\w+!?=.*)`)
+)
+
+// ParseRubric parses and checks a rubric. Each error starts with a position in the file.
+func ParseRubric(file string, src []byte) (*Rubric, error) {
+	src = textfile.Decode(src)
+	r := &Rubric{File: file, Source: src, hints: map[int]string{}, kinds: map[int]string{},
+		patterns: map[int]pattern{}}
+	stmts, syntaxErrs := lang.ParseFile(file, r.script())
+	if len(syntaxErrs) > 0 {
+		errs := make([]error, len(syntaxErrs))
+		for i, e := range syntaxErrs {
+			errs[i] = e
+		}
+		return nil, errors.Join(errs...)
+	}
+	if err := r.readMarkers(); err != nil {
+		return nil, err
+	}
+	task := -1 // the index of the task that contains st; -1 before the first
+	for _, st := range stmts {
+		for task+1 < len(r.Tasks) && r.Tasks[task+1].line < st.Pos.Line {
+			task++
+		}
+		st.IsSaved = false // a rubric that began as a saved run must still be met exactly
+		_, isQuit := st.Node.(lang.Quit)
+		_, isBack := st.Node.(lang.Back)
+		switch {
+		case isQuit:
+			return nil, r.errorAt(st.Pos.Line, "a rubric cannot QUIT")
+		case st.Pos.Line < r.markerLine:
+			r.setup = append(r.setup, st)
+		case isBack:
+			return nil, r.errorAt(st.Pos.Line, "a rubric cannot go BACK after the submission")
+		case task >= 0:
+			r.Tasks[task].stmts = append(r.Tasks[task].stmts, st)
+		case isExpect(st):
+			return nil, r.errorAt(st.Pos.Line, "this expectation is in no task: put `%s` above it",
+				taskSyntax)
+		default:
+			r.prologue = append(r.prologue, st)
+		}
+	}
+	for i, t := range r.Tasks {
+		if !slices.ContainsFunc(t.stmts, func(st lang.Statement) bool {
+			_, isSource := st.Node.(lang.Source)
+			return isSource || isExpect(st)
+		}) {
+			return nil, r.errorAt(t.line, "this task has no expectation: add one with =>")
+		}
+		if err := cmp.Or(r.checkVariables(t), r.readPatterns(&r.Tasks[i])); err != nil {
+			return nil, err
+		}
+	}
+	return r, nil
+}
+
+// script returns the rubric with EXPECT in place of the keywords that only a rubric has, and
+// records those in r.kinds.
+func (r *Rubric) script() []byte {
+	lines := splitLines(r.Source)
+	for i, line := range lines {
+		if m := patternKeyword().FindStringSubmatch(line); m != nil {
+			r.kinds[i+1] = strings.ToUpper(strings.Join(strings.Fields(m[1]), " "))
+			lines[i] = "EXPECT" + m[2]
+		}
+	}
+	return []byte(strings.Join(lines, "\n"))
+}
+
+// readPatterns parses the EVENT, NO EVENT and NO ROW lines of a task.
+func (r *Rubric) readPatterns(t *Task) error {
+	bound := map[string]bool{}
+	for i, st := range t.stmts {
+		line, kind := st.Pos.Line, r.kinds[st.Pos.Line]
+		if kind == "" {
+			bound[variableIn(st)] = true
+			continue
+		}
+		if i > 0 && t.stmts[i-1].Pos.Line == line {
+			return r.errorAt(line, "%s needs a line of its own", kind)
+		}
+		p, err := parsePattern(kind, st.Node.(lang.Expect), bound)
+		if err != nil {
+			return r.errorAt(line, "%v", err)
+		}
+		if kind != kindNoRow {
+			r.patterns[line], t.hasPatterns = p, true
+		}
+	}
+	return nil
+}
+
+// plainText undoes what pasting from a web page or a word processor does to a line: it has spaces
+// of other kinds, invisible characters and full-width punctuation.
+func plainText(line string) string {
+	return strings.TrimSpace(strings.Map(func(r rune) rune {
+		switch {
+		case unicode.IsSpace(r):
+			return ' '
+		case strings.ContainsRune("\u00ad\u200b\u200e\u200f\u2060\ufeff", r):
+			return -1
+		case strings.ContainsRune("（）：", r):
+			return r - '：' + ':'
+		}
+		return r
+	}, line))
+}
+
+func isExpect(st lang.Statement) bool {
+	_, is := st.Node.(lang.Expect)
+	return is
+}
+
+// readMarkers finds the submission marker, the tasks and the hints.
+func (r *Rubric) readMarkers() error {
+	hint := ""
+	for i, line := range splitLines(r.Source) {
+		line = plainText(line)
+		if m := hintMarker().FindStringSubmatch(line); m != nil {
+			hint = m[1]
+		}
+		r.hints[i+1] = hint
+		switch task := taskMarker().FindStringSubmatch(line); {
+		case submissionMarker().MatchString(line) && r.markerLine > 0:
+			return r.errorAt(i+1, "`# submission` is already on line %d", r.markerLine)
+		case submissionMarker().MatchString(line):
+			r.markerLine = i + 1
+		case task != nil && r.markerLine == 0:
+			return r.errorAt(i+1, "a line `# submission` must come before the first task")
+		case task != nil:
+			points, _ := strconv.ParseFloat(task[1], 64) // the pattern admits only numbers
+			r.Tasks = append(r.Tasks, Task{Name: task[2], Points: points, line: i + 1})
+			hint = ""
+		case nearTaskMarker().MatchString(line):
+			return r.errorAt(i+1, "write a task marker as `%s`", taskSyntax)
+		}
+	}
+	switch {
+	case r.markerLine == 0:
+		return r.errorAt(1, "the rubric has no line `# submission`")
+	case len(r.Tasks) == 0:
+		return r.errorAt(r.markerLine, "no task follows: start each with `%s`", taskSyntax)
+	}
+	return nil
+}
+
+func splitLines(src []byte) []string {
+	return strings.Split(strings.TrimPrefix(string(src), "\ufeff"), "\n")
+}
+
+func (r *Rubric) errorAt(line int, format string, args ...any) error {
+	return fmt.Errorf("%s:%d: %s", lang.Escape(r.File), line, fmt.Sprintf(format, args...))
+}
+
+// MaxScore returns the sum of the points of all tasks.
+func (r *Rubric) MaxScore() (sum float64) {
+	for _, t := range r.Tasks {
+		sum = addPoints(sum, t.Points)
+	}
+	return sum
+}
+
+func formatPoints(points float64) string { return strconv.FormatFloat(points, 'f', -1, 64) }
+
+// earned returns the points that a result has for task i.
+func (r *Rubric) earned(res Result, i int) float64 {
+	if res.Tasks[i].Passed {
+		return r.Tasks[i].Points
+	}
+	return 0
+}

@@ -1,0 +1,342 @@
+package grade
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"conclave/engine/errcode"
+	"conclave/explain/verdict"
+	"conclave/repl/lang"
+	"conclave/repl/lang/input"
+	"conclave/repl/lang/trait"
+	"conclave/repl/session"
+	"conclave/util/text/phrase"
+	"conclave/util/text/textfile"
+)
+
+// One submission, a student's script, is graded on a new cluster in three steps: the rubric's
+// set-up, the submission, and the rubric's tasks. A task passes if all its expectations hold. An
+// expectation (EXPECT, or "=> value") tests the result of the session's previous statement.
+
+// Result is the grade of one submission. Its text is escaped.
+type Result struct {
+	File   string // not escaped
+	Score  float64
+	Tasks  []TaskResult // one for each task of the rubric
+	Errors []string     // the first errors of the submission's lines
+	// NumErrors counts all such errors.
+	NumErrors int
+	// NumForced counts the refusals that a saved run has forced, and Warnings describes the first.
+	NumForced int
+	Warnings  []string
+	// NumScripts counts the scripts that the student has handed in, of which File is the best.
+	NumScripts int
+	IsEmpty    bool // the script has no statement of the student
+	// Reason says why the submission scores 0 without its tasks having run, or is "".
+	Reason string
+	// Ungraded reports that Reason is not the submission's fault.
+	Ungraded bool
+	// Limit names a limit that may have cost points, although the tasks have run, or is "".
+	Limit  string
+	Events []string // the event log, if the Grader asks for it
+}
+
+// Doubt returns why the score may be less than the submission deserves, or "".
+func (res Result) Doubt() string { return cmp.Or(res.Reason, res.Limit) }
+
+// TaskResult is the outcome of one task.
+type TaskResult struct {
+	Passed bool
+	Output string // why it failed, for the student: the rubric's hint, if it has one
+	Cause  string // the same for the author of the rubric: the expectation and its line
+	// Warnings says what a task that has passed could not see.
+	Warnings []string
+}
+
+// Limits on the text that a submission can put into its result.
+const (
+	maxErrors       = 10
+	maxMessageWidth = 300
+)
+
+// addPoints adds points without the binary rounding error that would show in 0.1 + 0.2.
+func addPoints(a, b float64) float64 { return math.Round((a+b)*1e4) / 1e4 }
+
+// zeroScore returns the result of a submission whose tasks did not run.
+func (r *Rubric) zeroScore(file, reason string) Result {
+	res := Result{File: file, Reason: clip(reason), Tasks: make([]TaskResult, len(r.Tasks))}
+	for i := range res.Tasks {
+		res.Tasks[i].Output = res.Reason
+	}
+	return res
+}
+
+func clip(message string) string { return phrase.Cut(lang.Escape(message), maxMessageWidth) }
+
+// attempt is the run of one submission on its own cluster.
+type attempt struct {
+	rubric   *Rubric
+	config   session.Config
+	sess     *session.Sessions
+	readFile func(string) ([]byte, error) // the rubric's access to files, or the submission's
+	result   Result
+	log      *eventLog // nil unless the rubric needs it
+	forced   *forcedRefusals
+
+	errors    []string       // of the submission's lines; "" for one that it expected
+	lastError map[string]int // the index in errors of each session's last result, if that failed
+}
+
+// start prepares the run of a submission.
+func (r *Rubric) start(config session.Config) (a *attempt, err error) {
+	a = &attempt{rubric: r, config: config, readFile: session.ReadScript, lastError: map[string]int{}}
+	a.forced = newForcedRefusals()
+	config.ReadFile = func(path string) ([]byte, error) { return a.readFile(path) }
+	config.WriteFile = func(string, []byte) error {
+		return errors.New("no file is written during grading")
+	}
+	if len(r.patterns) > 0 || r.listsEvents {
+		a.log = &eventLog{txns: map[string]*loggedTxn{}}
+	}
+	a.sess, err = r.runSetup(config.WithWholeHistory(), a.log)
+	return a, err
+}
+
+// runSetup creates a cluster and runs the rubric's set-up, which must not fail. log may be nil.
+func (r *Rubric) runSetup(config session.Config, log *eventLog) (*session.Sessions, error) {
+	config.Policy = session.Stop
+	sess, err := session.New(config)
+	if err != nil {
+		return nil, err
+	}
+	sess.Tooling().SetExactReplay(true)
+	for _, st := range r.setup {
+		sess.Stream(st, session.Place{File: r.File}, func(r *session.Result) { log.record(sess, r) })
+	}
+	// Pending lists the errors that no EXPECT has matched, and with the code EXPECTATION the crash
+	// points that are set but have not fired. The latter are no failure: the submission may still
+	// reach them.
+	pending := slices.DeleteFunc(sess.Pending(), func(f session.Failure) bool {
+		return f.Code == errcode.Expectation
+	})
+	if failures := slices.Concat(sess.Failures(), pending); len(failures) > 0 {
+		f := failures[0]
+		return nil, fmt.Errorf("%s:%d: the set-up fails: %s: %s", f.File, f.Line, f.Code, f.Message)
+	}
+	return sess, nil
+}
+
+// grade runs the submission src, which reads files through readFile, and then the tasks.
+func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, error)) Result {
+	a.result.File, a.readFile = file, readFile
+	a.sess.Tooling().Sandbox(func() {
+		a.runSubmission(textfile.Decode(src))
+		if a.log != nil {
+			a.log.finish(a.sess)
+		}
+	})
+	if a.rubric.listsEvents {
+		for _, e := range a.log.events {
+			a.result.Events = append(a.result.Events, clip(e.String()))
+		}
+	}
+	errs := slices.DeleteFunc(a.errors, func(text string) bool { return text == "" })
+	a.result.Errors, a.result.NumErrors = errs[:min(len(errs), maxErrors)], len(errs)
+	a.result.NumForced = a.forced.count
+	a.result.Warnings = a.forced.warnings
+	a.readFile = session.ReadScript
+	a.sess.SetPolicy(session.KeepGoing)
+	a.runTask(Task{stmts: a.rubric.prologue}) // it earns no points, so its outcome is ignored
+	for _, t := range a.rubric.Tasks {
+		outcome := a.runTask(t)
+		if outcome.Passed {
+			a.result.Score = addPoints(a.result.Score, t.Points)
+			// a statement is blocked: the next task would fail with BUSY
+		} else if a.sess.Standing().Waits {
+			a.sess.Execute(lang.Statement{Node: lang.Rollback{}}, session.Place{File: a.rubric.File})
+		}
+		a.result.Tasks = append(a.result.Tasks, outcome)
+	}
+	return a.result
+}
+
+// runSubmission runs the lines of src as the prompt would.
+func (a *attempt) runSubmission(src []byte) {
+	lines := splitLines(a.rubric.withoutSetup(a.config, src))
+	var reader input.Reader
+	a.result.IsEmpty = true
+	for numDone := 0; numDone < len(lines) && !a.sess.Quit(); {
+		reader.ContinueAfter(numDone)
+		unit := readUnit(&reader, lines[numDone:])
+		if err := unit.FirstError(); err != nil && unit.Last > unit.First {
+			numDone = lastRejectedLine(unit, lines)
+			a.addRejection(unit.First, numDone, err)
+			continue
+		}
+		a.result.IsEmpty = a.result.IsEmpty && len(unit.Stmts) == 0
+		a.runLine(unit.Stmts)
+		numDone = unit.Last
+	}
+}
+
+// readUnit returns the first unit of lines.
+func readUnit(reader *input.Reader, lines []string) input.Unit {
+	for unit := range reader.Read(lines) {
+		return unit
+	}
+	return reader.End()
+}
+
+// lastRejectedLine returns the last line that the syntax error of a unit costs. That is its first line, because
+// SQL without its semicolon has taken the student's next statements for its continuation. But the lines of a body
+// must not run, so the error costs those too, and the following lines that are no statements by themselves, such as
+// LANGUAGE sql.
+func lastRejectedLine(unit input.Unit, lines []string) int {
+	if !unit.HasBody() {
+		return unit.First
+	}
+	last := unit.BodyEnd
+	for i := last; i < unit.Last; i++ {
+		stmts, errs := lang.ParseLine(lines[i], i+1)
+		if len(errs) > 0 && lang.OpenSQL(lines[i]) == "" {
+			last = i + 1
+		} else if len(stmts) > 0 {
+			break
+		}
+	}
+	return last
+}
+
+// addRejection records the syntax error that has cost the lines from first to last. It names them before the
+// message, which may be cut.
+func (a *attempt) addRejection(first, last int, err *lang.Error) {
+	message := err.Message
+	if last > first {
+		message = fmt.Sprintf("lines %d to %d were skipped: %s", first, last, message)
+	}
+	a.addError(first, err.Code, message)
+}
+
+// runLine runs one line of the submission.
+func (a *attempt) runLine(stmts []lang.Statement) {
+	a.sess.Line(stmts, func(rest []lang.Statement) bool {
+		a.sess.Stream(rest[0], a.place(), a.trackError)
+		return !a.sess.Quit()
+	})
+}
+
+// trackError records the error of a statement, and erases it if an EXPECT then matches it. EXPECT
+// tests the session's last result, so the error stands once another statement has replaced that
+// result.
+func (a *attempt) trackError(r *session.Result) {
+	if a.forced.track(r) {
+		a.log.omit(a.sess, r)
+	} else {
+		a.log.record(a.sess, r)
+	}
+	_, isExpectation := r.Stmt.(lang.Expect)
+	last, hasFailed := a.lastError[r.Session]
+	switch {
+	case r.File != a.result.File: // from a file that the submission has sourced
+	case r.Error != nil && isExpectation:
+		a.addError(r.Line, r.Error.Code, r.Error.Message)
+	case r.Error != nil:
+		a.lastError[r.Session] = len(a.errors)
+		a.addError(r.Line, r.Error.Code, r.Error.Message)
+	case isExpectation && hasFailed:
+		a.errors[last] = ""
+	case !lang.RowOf(r.Stmt).Does.Has(trait.KeepsLastResult):
+		delete(a.lastError, r.Session)
+	}
+}
+
+// place returns the location of the submission's statements. Dir is explicit, because package
+// session takes a file name that starts with -e for a script on the command line, whose paths are
+// relative to the working directory.
+func (a *attempt) place() session.Place {
+	return session.Place{File: a.result.File, Dir: filepath.Dir(a.result.File)}
+}
+
+func (a *attempt) addError(line int, code, message string) {
+	a.errors = append(a.errors, clip(fmt.Sprintf("line %d: %s: %s", line, code, message)))
+}
+
+// runTask runs all statements of a task. It fails if an expectation does not hold, or if a file of
+// expectations cannot be sourced.
+func (a *attempt) runTask(t Task) TaskResult {
+	outcome := TaskResult{Passed: true}
+	checks := query{candidates: candidates{}}
+	if t.hasPatterns {
+		checks.events = a.log.events
+	}
+	last := session.Result{Statement: "the previous line"}
+	for i, st := range t.stmts {
+		fail := func(reason string) {
+			if line := st.Pos.Line; reason != "" && outcome.Passed {
+				outcome = TaskResult{Output: clip(cmp.Or(a.rubric.hints[line], reason)),
+					Cause: clip(fmt.Sprintf("%s:%d: %s", a.rubric.File, line, reason))}
+			}
+		}
+		if a.rubric.kinds[st.Pos.Line] != "" || variableIn(st) != "" {
+			if outcome.Passed {
+				fail(a.rubric.check(st, &checks, &last))
+			}
+			continue
+		}
+		nextIsExpect := i+1 < len(t.stmts) && isExpect(t.stmts[i+1])
+		a.sess.Stream(st, session.Place{File: a.rubric.File}, func(r *session.Result) {
+			_, isExpectation := r.Stmt.(lang.Expect)
+			_, isSource := r.Stmt.(lang.Source)
+			mustSucceed := isExpectation || (isSource && !nextIsExpect)
+			if mustSucceed && r.Error != nil {
+				fail(r.Error.Message)
+			}
+			if isExpectation && a.forced.isLatest[r.Session] {
+				fail("the error is one that the saved run has forced.")
+			}
+			a.forced.forgetReplaced(r)
+			outcome.addLimitsOfCheck(r)
+			if !r.Resumed && r.By == "" && !lang.RowOf(r.Stmt).Does.Has(trait.KeepsLastResult) {
+				last = *r
+			}
+		})
+	}
+	forbidsEvent := func(st lang.Statement) bool { return a.rubric.kinds[st.Pos.Line] == kindNoEvent }
+	if slices.ContainsFunc(t.stmts, forbidsEvent) && a.log.hasGap {
+		outcome.addWarning(verdict.DroppedEvents{}.Message())
+	}
+	exceedsLimit := t.hasPatterns && (checks.steps > maxSteps || a.log.hasGap)
+	if !outcome.Passed && exceedsLimit {
+		a.result.Limit = "there are too many events to check a task"
+	}
+	return outcome
+}
+
+// check evaluates an expectation that EXPECT cannot, and returns why it does not hold, or "". last
+// is the result before it.
+func (r *Rubric) check(st lang.Statement, q *query, last *session.Result) (failure string) {
+	kind := r.kinds[st.Pos.Line]
+	switch kind {
+	case kindNoRow:
+		failure = findRow(st.Node.(lang.Expect), last)
+	case kindEvent, kindNoEvent:
+		failure = q.add(r.patterns[st.Pos.Line])
+	default: // a row of a table, with a variable
+		if failure = q.candidates.narrow(st, last); failure != "" || q.events == nil {
+			return failure
+		}
+		// The transaction must also be one that the task's events allow.
+		begins := []term{{colOp, "=", "begin"}, {colTxn, "=", variableIn(st)}}
+		failure = q.add(pattern{alternatives: [][]term{begins}})
+	}
+	if failure == "" {
+		return ""
+	}
+	want := strings.TrimPrefix(lang.Canonical(st.Node), "EXPECT")
+	return fmt.Sprintf("expected%s, but %s.", strings.TrimRight(" "+kind, " ")+want, failure)
+}

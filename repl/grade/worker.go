@@ -1,0 +1,159 @@
+//go:build !js
+
+package grade
+
+import (
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"runtime/debug"
+	"runtime/metrics"
+	"time"
+
+	"conclave/repl/lang"
+	"conclave/repl/session"
+	"conclave/util/osfile/paths"
+)
+
+// A worker is a child process that grades submissions (students' scripts) against a rubric, one at
+// a time. Its parent (pool.go) sends gob values to its standard input, and kills it at the timeout.
+
+// workerVariable is set in the environment of a worker process.
+const workerVariable = "CONCLAVE_GRADE_WORKER"
+
+// exitMemory is the exit code of a worker that has exceeded its memory limit.
+const exitMemory = 3
+
+// assignment is the first value that a worker receives. It replies with the error of the rubric's
+// set-up, or "". After that it receives submissions, and sends replies.
+type assignment struct {
+	RubricFile   string
+	RubricSource []byte
+	Memory       uint64 // in bytes
+	Events       bool
+
+	Nodes, Replicas int
+	Seed            uint64
+	Splits          []string
+	Sites           lang.Sites
+}
+
+// delivery is a file that the parent has read for a worker: a submission, or a file that the worker has
+// asked for. So a worker opens no archive, and its memory does not depend on the size of the class.
+type delivery struct {
+	Path     string
+	Contents []byte
+	Problem  string // why the file cannot be read, or ""
+}
+
+// reply is a worker's Result of a submission or, if that is nil, asks for a file that the submission reads.
+type reply struct {
+	Result *Result
+	Wanted string
+}
+
+// IsWorker reports whether this process was started to call Work.
+func IsWorker(lookupEnv func(string) (string, bool)) bool {
+	_, isSet := lookupEnv(workerVariable)
+	return isSet
+}
+
+// Work is the main loop of a worker process. It exits the process when in is closed, even during a
+// submission, so that no worker outlives its parent.
+func Work(config session.Config, in io.Reader, out io.Writer) error {
+	decoder, encoder := gob.NewDecoder(in), gob.NewEncoder(out)
+	var job assignment
+	if err := decoder.Decode(&job); err != nil {
+		return err
+	}
+	files := make(chan delivery)
+	go func() {
+		for {
+			var file delivery
+			if decoder.Decode(&file) != nil {
+				os.Exit(0)
+			}
+			files <- file
+		}
+	}()
+	go limitMemory(job.Memory)
+
+	config.Nodes = job.Nodes
+	config.Replicas = job.Replicas
+	config.Seed = job.Seed
+	config.Splits = job.Splits
+	config.Sites = job.Sites
+	rubric, err := ParseRubric(job.RubricFile, job.RubricSource)
+	if err == nil {
+		rubric.listsEvents = job.Events
+		_, err = rubric.start(config)
+	}
+	if err != nil {
+		return encoder.Encode(err.Error())
+	}
+	readFile := func(path string) ([]byte, error) {
+		if err := encoder.Encode(reply{Wanted: path}); err != nil {
+			return nil, err
+		}
+		file := <-files
+		if file.Problem != "" {
+			return nil, errors.New(file.Problem)
+		}
+		return file.Contents, nil
+	}
+	// The empty string tells the parent that the set-up has succeeded.
+	for err = encoder.Encode(""); err == nil; {
+		result := rubric.gradeScript(config, <-files, readFile)
+		if memoryInUse() > job.Memory/8 { // the next submission must not pay for this one's garbage
+			debug.FreeOSMemory()
+		}
+		err = encoder.Encode(reply{Result: &result})
+	}
+	return err
+}
+
+// gradeScript grades one submission in this process.
+func (r *Rubric) gradeScript(config session.Config, script delivery, readFile func(string) ([]byte, error)) Result {
+	a, err := r.start(config)
+	if err != nil {
+		return r.ungraded(script.Path, err)
+	}
+	return a.grade(script.Path, script.Contents, readFile)
+}
+
+// unreadable returns the result of a submission that cannot be read.
+func (r *Rubric) unreadable(file string, err error) Result {
+	result := r.zeroScore(file, fmt.Sprintf("cannot read it: %v", paths.Cause(err)))
+	result.Ungraded = errors.Is(err, fs.ErrPermission) || errors.Is(err, fs.ErrNotExist)
+	return result
+}
+
+// ungraded returns the result of a submission that could not be run.
+func (r *Rubric) ungraded(file string, err error) Result {
+	result := r.zeroScore(file, "not graded: "+err.Error())
+	result.Ungraded = true
+	return result
+}
+
+// limitMemory exits the process once it uses more than limit bytes. The garbage collector's own
+// limit is lower, so that garbage alone does not reach this one.
+func limitMemory(limit uint64) {
+	debug.SetMemoryLimit(int64(limit / 4 * 3))
+	for range time.Tick(5 * time.Millisecond) {
+		if memoryInUse() > limit {
+			os.Exit(exitMemory)
+		}
+	}
+}
+
+// memoryInUse returns the bytes that the Go runtime has mapped and not returned to the system.
+func memoryInUse() uint64 {
+	samples := []metrics.Sample{
+		{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"},
+	}
+	metrics.Read(samples)
+	return samples[0].Value.Uint64() - samples[1].Value.Uint64()
+}

@@ -1,0 +1,26 @@
+package lang
+
+import "conclave/repl/lang/warning"
+
+// Spelling is what warnings need to know of how a statement was written.
+type Spelling struct {
+	Typo *warning.Warning // or nil
+	// Arithmetic has the unquoted values that compute with their key, or is nil. It is a pointer so that
+	// statements are comparable.
+	Arithmetic *[]warning.Assignment
+	// NamesReadUncommitted means that the statement asks for that level, and gets READ COMMITTED.
+	NamesReadUncommitted bool
+	// IsFollowed means that a later statement of its line changes state, and so is the first that BACK undoes.
+	IsFollowed bool
+}
+
+// SpellingField is embedded in Statement, which it gives a Spelling without an exported name.
+type SpellingField struct{ written Spelling }
+
+func (f SpellingField) spelling() Spelling { return f.written }
+
+// SpellingIn returns the Spelling in a field, for the parser to fill in.
+func SpellingIn(f *SpellingField) *Spelling { return &f.written }
+
+// SpellingOf returns the Spelling of a Statement.
+func SpellingOf[S interface{ spelling() Spelling }](st S) Spelling { return st.spelling() }

@@ -1,0 +1,24 @@
+package lang
+
+import (
+	"conclave/engine/protocol/timestamp"
+)
+
+// WhyUnexplorable returns why a script with this statement cannot be explored, or "" if it can.
+func WhyUnexplorable(st Stmt) string {
+	if after, is := st.(After); is {
+		st = after.Then
+	}
+	if _, places := st.(Place); places {
+		return "EXPLORE cannot model a placed oracle or directory; conclave fuzz --subject topology " +
+			"tests them"
+	}
+	switch set, _ := st.(Set); {
+	case set.Name == "timestamps" && set.Word != timestamp.Oracle.String():
+		return "EXPLORE needs the timestamp oracle: it keeps only the order of timestamps, and " +
+			"timestamps " + set.Word + " depends on their values"
+	case set.Name == "leader-lease" && set.Min.D != 0:
+		return "EXPLORE cannot model leader leases, because its states contain no time"
+	}
+	return ""
+}

@@ -1,0 +1,98 @@
+// Package live is the interface between `conclave serve` and the dashboard, neither of which
+// imports the other.
+package live
+
+import (
+	"os"
+
+	"conclave/repl/lang"
+	"conclave/repl/session"
+	"conclave/repl/session/traffic"
+)
+
+// Server is a running server, as the dashboard sees it.
+type Server struct {
+	Cluster
+	URL     string
+	Stdin   *os.File
+	Signals <-chan os.Signal // the dashboard quits at the first one
+
+	access Access
+}
+
+// Access says how clients get into a server.
+type Access struct {
+	HasPassword bool
+	// Invite looks at the machine's network interfaces. It returns the server's URL, and the lines that say how to
+	// open a terminal.
+	Invite func() (url string, lines []string)
+}
+
+// SetAccess sets how clients get into s.
+func SetAccess(s *Server, access Access) { s.access = access }
+
+// HasPassword reports whether the clients of s need a password.
+func HasPassword(s *Server) bool { return s.access.HasPassword }
+
+// Invite updates s.URL, and returns the lines that say how to open a terminal on s now.
+func Invite(s *Server) (lines []string) {
+	if s.access.Invite != nil {
+		s.URL, lines = s.access.Invite()
+	}
+	return lines
+}
+
+// Admin runs the statements that concern the server rather than its cluster. The Cluster of `conclave serve`
+// implements it too. Other modules can reach Cluster, which therefore gains no methods.
+type Admin interface {
+	// KillTerminal ends a terminal, and returns a sentence that says so. It needs the lock.
+	KillTerminal(name string) (told string, err error)
+	// Reset replaces the cluster. It must be called without the lock.
+	Reset() error
+}
+
+// Cluster is a cluster that connections use concurrently.
+type Cluster interface {
+	// Lock takes the mutex that the connections use, and returns the cluster's sessions. They are
+	// valid only until Unlock, because RESET replaces them. All other methods need the lock.
+	Lock() *session.Sessions
+	Unlock()
+	// Deliver passes a result to the connection whose session produced it, and reports whether
+	// there is such a connection. A statement of the dashboard, such as STEP, can finish a
+	// connection's blocked statement, so Deliver must be called for every result that the dashboard
+	// receives.
+	Deliver(*session.Result) bool
+	// Permit returns why the dashboard may not run a statement, or nil.
+	Permit(lang.Statement) error
+	// Connections returns the connections, the most recently active first.
+	Connections() []Connection
+	// Traffic returns the recent rates, latencies and hottest keys.
+	Traffic() *traffic.Report
+}
+
+// Connection is a session of a client's connection. A PostgreSQL client that sends both SQL and conclave's own
+// statements has two. Other modules can reach this type through repl.Screen, so functions, which they cannot
+// reach, give access to the remaining fields.
+type Connection struct {
+	Session string
+	// Query is its latest SQL statement. It is "" if the session itself knows its latest statement.
+	Query string
+
+	alias      string
+	isTerminal bool
+}
+
+// Terminal returns the connection of a `conclave connect`.
+func Terminal(session string) Connection { return Connection{Session: session, isTerminal: true} }
+
+// IsTerminal reports whether the client is `conclave connect`.
+func IsTerminal(c Connection) bool { return c.isTerminal }
+
+// WithAlias returns c with another name for the dashboard.
+func WithAlias(c Connection, alias string) Connection {
+	c.alias = alias
+	return c
+}
+
+// Alias returns what the dashboard calls the session, or "" if it uses the session's name.
+func Alias(c Connection) string { return c.alias }

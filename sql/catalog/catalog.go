@@ -1,0 +1,594 @@
+// Package catalog tracks the tables of a store, and what each transaction has done to them.
+//
+// A table's schema is stored as text, its descriptor, under the table's name: the schema key.
+// Reading that key in every statement would double the statement's cost and make each row depend on
+// a second node. The Catalog caches descriptors instead, and tracks which transactions may use the
+// cached version.
+package catalog
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"math"
+	"slices"
+
+	"conclave/engine"
+	"conclave/engine/operation"
+	"conclave/sql/internal/lazymap"
+	"conclave/sql/schema"
+	"conclave/sql/sqlerr"
+)
+
+// Catalog holds what the sessions of one store know about its tables. It has two jobs.
+//
+// It caches each schema. The cached schema is valid for a transaction that began after the last
+// schema change; any other transaction reads the schema key.
+//
+// It also detects the conflicts of schema changes, with row writes and with each other. These write
+// different keys, so the store sees no conflict, yet a new index would miss a concurrently inserted row.
+// The catalog applies first-committer-wins to them; see conflicts.go.
+type Catalog struct {
+	Store    Store
+	Shared   bool // other processes use the store too, so statements bypass the cache
+	Lockless bool // the store has no locks, as etcd has none
+
+	Random uint64 // the state of the generator behind random()
+
+	hasObjects bool              // a name has stood for a schema, a database, a type or a sequence
+	rowIDs     map[string]*Block // row numbers that this process has reserved, by counter key
+	counters   map[string]counterState
+	tables     map[string]*cacheEntry
+	clock      uint64 // a logical clock: counts the commits that wrote rows or a schema
+	pending    []*Txn // transactions whose COMMIT has started and whose outcome is unknown
+
+	exclusive []exclusiveLock
+
+	// validator is nil until a statement has called SetValidator.
+	validator Validator
+	// timestamps is nil unless a statement has called SetTimestamps.
+	timestamps Timestamps
+	// hasValidatedParents is set once a transaction has had the effect validatesParents.
+	hasValidatedParents bool
+	// hasReplacedKeys is set once a transaction with the effect ReplacesKey has begun to commit.
+	hasReplacedKeys bool
+	// sharesFunctionsUntil is the clock until which HasRecentRewrite holds.
+	sharesFunctionsUntil uint64
+	// functions has the row functions that committed transactions have shared with recent rewrites.
+	functions []committedFunction
+
+	mayHaveInvalidRows bool // see HasOnlyValidRows
+
+	replaced     []replacement
+	replacements uint64 // see Replacements
+}
+
+// Store lets a Catalog inspect the store. Its methods have no side effects.
+type Store interface {
+	// Outcome returns the outcome of a transaction whose client did not learn it.
+	Outcome(txn uint64) Outcome
+	// Newest returns the latest committed value of a key, or "".
+	Newest(key string) string
+}
+
+// Outcome is the outcome of a transaction.
+type Outcome uint8
+
+// The outcomes.
+const (
+	Undecided Outcome = iota
+	Committed
+	Aborted
+	Forgotten // it has ended, but its outcome is no longer recorded
+)
+
+// OutcomeOf returns the outcome of a COMMIT, or with prepares of a PREPARE, that has ended with
+// the given error and votes.
+func OutcomeOf(err error, commit *engine.CommitInfo, prepares bool) Outcome {
+	switch {
+	case err == nil && prepares, errors.Is(err, engine.ErrOutcomeUnknown):
+		return Undecided
+	case err == nil, errors.Is(err, engine.ErrInvariant): // a violation is reported after the commit
+		return Committed
+	}
+	// Without a commit protocol, some participants may have committed and others not.
+	if commit.WrittenOn() != nil {
+		return Forgotten
+	}
+	return Aborted
+}
+
+// cacheEntry is the catalog's state for one table name.
+type cacheEntry struct {
+	table     *schema.Table // nil after DROP
+	renamedTo string        // the name that the latest RENAME of a sequence or type has given it
+	stale     bool          // the schema key may differ from table
+	// parsed is the latest descriptor other than that of table that has been parsed, or nil.
+	parsed *schema.Table
+	// isReadByScripts is set if the latest transaction to change the schema did so more than once.
+	// Scripts then read the schema key, although table is current. That read takes a timestamp
+	// and events, on which they and saved runs depend.
+	isReadByScripts bool
+	// damaged is set once a key-value statement has overwritten or deleted the descriptor.
+	damaged bool
+	// schemaChangedAt is the clock at the last commit of the schema.
+	schemaChangedAt uint64
+	// changes has each distinct change of the table that has been committed.
+	changes []committedChange
+	// committedBy is set only if timestamps come from clocks.
+	committedBy commitTimestamps
+	// owner is the latest table that has been given the name; see lastOwnerOf. formerOwnerDroppedAt is the
+	// clock at which the one before it was dropped or renamed.
+	owner                TableID
+	formerOwnerDroppedAt uint64
+}
+
+// Txn is the SQL layer's state of a transaction.
+type Txn struct {
+	ID      uint64
+	Options engine.TxnOptions
+	Own     bool // it is an autocommit transaction, of one statement
+
+	Start int64 // the value of now(), as a timestamp
+
+	beganAt               uint64
+	firstDrawAt           uint64 // the clock at which hasDrawn was set
+	locks                 []tableLock
+	tablesRead            []string        // see Read
+	sources               map[string]bool // see UsedAsSource
+	rowFunctions          *rowFunctions   // nil until it is needed
+	drawn                 []string        // the counters that it has advanced outside the transaction
+	changedRows           map[string]bool // the rows with foreign keys that it has updated or deleted
+	lockedParents         map[string]bool // see LockedParent
+	removed               map[string]bool // see Removed
+	watchers              map[string]RowWatcher
+	accesses              []access
+	deferrals             deferrals
+	counters              []Counter       // one for each access of the kind counterReset
+	lockedCounters        map[string]bool // see AdvancesCounter
+	hasDrawn              bool            // see UsedSequence
+	hasRolledBackCounters bool
+	hasForgottenLocks     bool
+	outcomeUnknown        bool // its COMMIT returned without a known outcome
+}
+
+// access records one action of a transaction, of a kind listed below. name is that of the table,
+// savepoint or counter.
+type access struct {
+	kind     accessKind
+	isLocked bool // a table lock excludes conflicts; of a savepoint: ROLLBACK TO keeps locks
+	// conflicting has the effects of other transactions that invalidate the access.
+	conflicting Effects
+
+	name       string
+	table      *schema.Table // the schema under which the rows were written, or the new schema
+	since      uint64        // the catalog clock of the snapshot that it read
+	tablesRead int32         // of a savepoint: how many there were
+	exclusive  int32         // of a savepoint: how many of Catalog.exclusive the transaction had
+	// saved is set in an access of the kind savepointMark.
+	saved *savedState
+
+	// keys is set in an access of the kind rowsReplaced.
+	keys *[]string
+	// change is what the access does to its table. Its Effects are 0 if it conflicts with nothing.
+	change Change
+	// rewrite is set in an access of the kind rowsRewritten.
+	rewrite *Rewrite
+	// continuation is set in an access of the kind counterContinued.
+	continuation *continuation
+	// position is set in an access of the kinds sequenceRestarted and rowNumbersMoved.
+	position *counterPosition
+	// original is set in an access of the kinds rowsCopied and originalRemoved.
+	original *Original
+	// id is set in an access of the kind tableNamed, and by WroteReplacement.
+	id *TableID
+}
+
+// savedState is the state of a transaction that ROLLBACK TO restores, other than its accesses and its locks.
+type savedState struct {
+	deferrals       deferrals
+	numRowFunctions int
+}
+
+type accessKind uint8
+
+const (
+	rowWrite accessKind = iota
+	schemaWrite
+	savepointMark
+	tableChange  // any other effect on a table
+	counterReset // name is the key of a sequence's counter
+	labelAdded   // name is that of an enum, a zero byte, and the label
+	rowsReplaced
+	rowsRewritten    // see Rewrote
+	counterContinued // name is the key of a sequence's counter
+	rowsCopied       // see Copy
+	originalRemoved
+	relationNamed // see NewName
+	indexNamed
+	tableNamed        // see NamedTable
+	rowNumbersMoved   // name is the key of their counter
+	sequenceRestarted // see Restarted
+)
+
+// Begin records the start of a transaction.
+func (c *Catalog) Begin(t *Txn) {
+	c.resolvePending()
+	t.tablesRead, t.deferrals, t.hasForgottenLocks = t.tablesRead[:0], deferrals{}, false
+	t.beganAt, t.accesses, t.locks, t.drawn, t.changedRows = c.clock, t.accesses[:0], t.locks[:0],
+		nil, nil
+	t.lockedParents, t.removed, t.counters, t.hasRolledBackCounters = nil, nil, nil, false
+	t.watchers = nil
+	t.sources = nil
+	t.rowFunctions = nil
+	t.lockedCounters = nil
+	t.hasDrawn = false
+}
+
+// Ended returns the state of a session whose transaction t has ended. It keeps t's options, and the
+// memory of its short lists.
+func Ended(t *Txn) Txn {
+	const maxKept = 16
+	if max(cap(t.accesses), cap(t.locks), cap(t.tablesRead)) > maxKept {
+		return Txn{Options: t.Options}
+	}
+	return Txn{Options: t.Options, accesses: t.accesses[:0], locks: t.locks[:0], tablesRead: t.tablesRead[:0]}
+}
+
+// resolvePending asks the store for the outcomes that clients did not learn.
+func (c *Catalog) resolvePending() { c.resolve(true) }
+
+// resolveCommitted is resolvePending for a statement that is running. An aborted transaction stays pending until
+// the next statement, because that decides which descriptors this one reads, and so its virtual time.
+func (c *Catalog) resolveCommitted() { c.resolve(false) }
+
+func (c *Catalog) resolve(includesAborted bool) {
+	for i := 0; i < len(c.pending); i++ {
+		t := c.pending[i]
+		if !t.outcomeUnknown {
+			continue
+		}
+		outcome := c.Store.Outcome(t.ID)
+		if outcome != Undecided && (outcome != Aborted || includesAborted) {
+			c.End(t, outcome)
+			// End has removed t from pending.
+			i--
+		}
+	}
+}
+
+// Sees observes an operation. It must be called for each one that does not come from SQL, to track
+// savepoints and direct writes to schema keys.
+func (c *Catalog) Sees(t *Txn, op *engine.Op) {
+	if operation.Of(op.Kind).Writes() {
+		c.noteRawWrite(op.Key)
+		// A schema is not an integer, so INCR fails and leaves it intact.
+		if cached := c.tables[op.Key]; cached != nil && op.Kind != engine.OpIncr {
+			cached.stale = true
+			cached.damaged = cached.table != nil
+		}
+	}
+	switch op.Kind {
+	case engine.OpSavepoint:
+		saved := &savedState{deferrals: t.deferrals, numRowFunctions: t.rowFunctions.len()}
+		t.accesses = append(t.accesses, access{kind: savepointMark, name: op.Key, saved: saved, isLocked: !op.NoLock,
+			tablesRead: int32(len(t.tablesRead)), exclusive: c.keepExclusive(t, math.MaxInt32)})
+	case engine.OpRollbackTo:
+		t.ForgetLocks()
+		if i := t.last(savepointMark, op.Key); i >= 0 {
+			t.accesses, t.deferrals = t.accesses[:i+1], t.accesses[i].saved.deferrals
+			t.tablesRead = t.tablesRead[:t.accesses[i].tablesRead]
+			t.rowFunctions.truncate(t.accesses[i].saved.numRowFunctions)
+			c.keepExclusive(t, t.accesses[i].exclusive)
+			t.rollBackCounters(t.accesses[i].isLocked && !c.Shared)
+		}
+	case engine.OpRelease:
+		if i := t.last(savepointMark, op.Key); i >= 0 {
+			// RELEASE drops this savepoint and the later ones, and keeps the writes.
+			kept := slices.DeleteFunc(t.accesses[i:], func(a access) bool {
+				return a.kind == savepointMark
+			})
+			t.accesses = t.accesses[:i+len(kept)]
+		}
+	}
+}
+
+// last returns the index of the latest matching access, or -1.
+func (t *Txn) last(kind accessKind, name string) int {
+	i := len(t.accesses) - 1
+	for i >= 0 && (t.accesses[i].kind != kind || t.accesses[i].name != name) {
+		i--
+	}
+	return i
+}
+
+// HasWritten reports whether a SQL statement has written in the transaction.
+func (t *Txn) HasWritten() bool {
+	return slices.ContainsFunc(t.accesses, func(a access) bool {
+		return a.kind != savepointMark
+	})
+}
+
+// IsReadCommitted reports whether each statement takes a new snapshot. Despite the name, that is
+// also true of SERIALIZABLE under two-phase locking; Options.Isolation has the level.
+func (t *Txn) IsReadCommitted() bool {
+	return t.Options.Isolation == engine.ReadCommitted || t.Options.Locking && t.Options.AsOf == 0
+}
+
+// add records an access, unless an earlier one covers it, and creates the table's cache entry.
+func (c *Catalog) add(t *Txn, a access) {
+	for i := len(t.accesses) - 1; i >= 0; i-- {
+		earlier := &t.accesses[i]
+		if earlier.kind != a.kind || earlier.name != a.name {
+			continue
+		}
+		if earlier.covers(&a) {
+			return
+		}
+		if !sameSchema(earlier.table, a.table) { // only the latest schema counts
+			break
+		}
+	}
+	a.conflicting = conflictingWith(a.change.Effects, t)
+	t.accesses = append(t.accesses, a)
+	c.entry(a.name)
+	c.note(a.table)
+}
+
+// covers reports whether a has all the effects of a later access of the same kind to the same table.
+func (a *access) covers(later *access) bool {
+	hasEffects := later.change.Effects&^a.change.Effects == 0 && slices.Equal(a.change.Columns, later.change.Columns)
+	return hasEffects && sameSchema(a.table, later.table)
+}
+
+// entry returns the cache entry for a name, creating it if necessary.
+func (c *Catalog) entry(name string) *cacheEntry {
+	cached := c.tables[name]
+	if cached == nil {
+		cached = &cacheEntry{stale: true}
+		lazymap.Set(&c.tables, name, cached)
+	}
+	return cached
+}
+
+func sameSchema(a, b *schema.Table) bool {
+	return a == b || a != nil && b != nil && a.Descriptor() == b.Descriptor()
+}
+
+// Commit must be called before a transaction commits or prepares. If it returns an error, the
+// transaction must roll back; otherwise End must be called with the outcome.
+func (c *Catalog) Commit(t *Txn) error {
+	if !t.HasWritten() {
+		return nil
+	}
+	if t.Pending() != nil {
+		return sqlerr.Unsupported("deferred checks in this kind of COMMIT").
+			Advise("Run SET CONSTRAINTS ALL IMMEDIATE first.")
+	}
+	c.resolvePending()
+	c.withdrawDrops(t)
+	err := c.checkCommit(t)
+	if err != nil && c.endAbandoned() {
+		err = c.checkCommit(t)
+	}
+	if err != nil {
+		return err
+	}
+	c.pending = append(c.pending, t)
+	c.addReplacement(t)
+	// Others may have reserved row numbers since t reset their counter.
+	for _, counter := range t.counters {
+		delete(c.rowIDs, counter.Key)
+	}
+	return nil
+}
+
+// checkCommit fails if t must not commit, whatever becomes of the pending transactions.
+func (c *Catalog) checkCommit(t *Txn) error {
+	err := cmp.Or(c.checkAccesses(t), c.checkContinuations(t), c.checkRestarts(t), c.checkReplacedKeys(t), c.checkCopies(t))
+	if err != nil {
+		return err
+	}
+	if err := c.checkDependencies(t); err != nil && !c.isLeftToStore(t) {
+		return err
+	}
+	return c.checkSkew(t)
+}
+
+// committing returns the latest matching access of a transaction whose COMMIT is in progress, or
+// nil.
+func (c *Catalog) committing(kind accessKind, name string) *access {
+	if t := c.committer(kind, name); t != nil {
+		return &t.accesses[t.last(kind, name)]
+	}
+	return nil
+}
+
+// committer returns the transaction of the access that committing returns, or nil.
+func (c *Catalog) committer(kind accessKind, name string) *Txn {
+	for _, t := range slices.Backward(c.pending) {
+		if t.last(kind, name) >= 0 {
+			return t
+		}
+	}
+	return nil
+}
+
+// End records the outcome of a COMMIT. If that is Undecided, t stays pending, and the store is
+// asked again later. Forgotten is treated as a commit whose schema must be read again.
+func (c *Catalog) End(t *Txn, outcome Outcome) {
+	i := slices.Index(c.pending, t)
+	t.outcomeUnknown = outcome == Undecided
+	if t.outcomeUnknown { // the session reuses the list; see Ended
+		t.accesses = slices.Clone(t.accesses)
+	}
+	if i < 0 || t.outcomeUnknown {
+		return
+	}
+	c.pending = slices.Delete(c.pending, i, i+1)
+	c.exclusive = slices.DeleteFunc(c.exclusive, func(l exclusiveLock) bool { return l.txn == t.ID })
+	if outcome == Aborted {
+		return
+	}
+	c.keepRowFunctions(t)
+	c.clock++
+	if UsesClocks(c) {
+		c.noteTimestamps(t)
+	}
+	for _, a := range t.accesses {
+		cached := c.tables[a.name]
+		if a.change.Effects != 0 {
+			cached.noteCommit(committedChange{a.change, c.clock})
+		}
+		switch a.kind {
+		case counterReset:
+			c.countReset(a.name)
+		case tableNamed:
+			c.noteOwner(a.name, *a.id)
+		case schemaWrite:
+			cached.isReadByScripts = cached.schemaChangedAt == c.clock
+			if !cached.isReadByScripts {
+				// This outcome may arrive after that of a later schema change.
+				cached.stale = outcome == Forgotten || cached.schemaChangedAt > a.since
+			}
+			c.mayHaveInvalidRows = c.mayHaveInvalidRows || outcome == Forgotten
+			cached.table, cached.schemaChangedAt = a.table, c.clock
+		}
+	}
+}
+
+// Cached returns the cached schema if it is valid for a snapshot at catalog clock since. If it
+// returns nil, the transaction must read the schema key.
+func (c *Catalog) Cached(t *Txn, since uint64, name string) *schema.Table {
+	if cached := c.tables[name]; cached != nil && cached.isReadByScripts {
+		return nil
+	}
+	return CachedForClient(c, t, since, name)
+}
+
+// CachedForClient is Catalog.Cached for a client of the server.
+func CachedForClient(c *Catalog, t *Txn, since uint64, name string) *schema.Table {
+	cached := c.tables[name]
+	if cached == nil || c.Shared || cached.stale {
+		return nil
+	}
+	mayPredateSchema := cached.schemaChangedAt > since || t.Options.AsOf != 0
+	if mayPredateSchema {
+		return nil
+	}
+	isBeingChanged := t.last(schemaWrite, name) >= 0 || c.committing(schemaWrite, name) != nil
+	if isBeingChanged {
+		return nil
+	}
+	return cached.table
+}
+
+// ParseSchema returns the table that a key and value define, or nil, using and filling the cache.
+func (c *Catalog) ParseSchema(key, value string) *schema.Table {
+	t := c.parse(key, value)
+	c.note(t)
+	if t != nil && (c.tables[key] == nil || c.Shared && c.tables[key].schemaChangedAt == 0) {
+		c.entry(key).table = t
+	}
+	return t
+}
+
+// parse is schema.Described, but does not parse a descriptor that the key's entry has.
+func (c *Catalog) parse(key, value string) *schema.Table {
+	cached := c.tables[key]
+	if cached == nil {
+		return schema.Described(key, value)
+	}
+	for _, known := range [...]*schema.Table{cached.table, cached.parsed} {
+		if known != nil && known.Descriptor() == value {
+			return known
+		}
+	}
+	t := schema.Described(key, value)
+	if t != nil {
+		cached.parsed = t
+	}
+	return t
+}
+
+// Look looks up a table's schema: as changed by t, or else as last committed, or nil. It runs no
+// operation.
+func (c *Catalog) Look(t *Txn, name string) *schema.Table {
+	if i := t.last(schemaWrite, name); i >= 0 {
+		return t.accesses[i].table
+	}
+	return c.lookCommitted(name)
+}
+
+// lookCommitted returns the last committed schema of a table, or nil.
+func (c *Catalog) lookCommitted(name string) *schema.Table {
+	cached := c.tables[name]
+	if cached != nil && (c.Shared || (!cached.stale && c.committing(schemaWrite, name) == nil)) {
+		return cached.table
+	}
+	return c.lookInStore(name)
+}
+
+// lookInStore returns the last committed schema of a table whose cache entry may be out of date.
+func (c *Catalog) lookInStore(name string) *schema.Table {
+	// A transaction can be committed before the node of the schema key has learnt that.
+	if t := c.committer(schemaWrite, name); t != nil && c.Store.Outcome(t.ID) == Committed {
+		if table := t.accesses[t.last(schemaWrite, name)].table; table != nil {
+			return c.parse(name, table.Descriptor())
+		}
+		return nil
+	}
+	descriptor := c.Store.Newest(name)
+	// A table whose node is down still exists, and hides others of its name in the search path.
+	if cached := c.tables[name]; descriptor == "" && cached != nil && cached.table != nil {
+		if store, canFail := c.Store.(interface{ IsDown(key string) bool }); canFail && store.IsDown(name) {
+			return cached.table
+		}
+	}
+	return c.parse(name, descriptor)
+}
+
+// NewerSchema reports whether another transaction has changed a schema that was current at the catalog
+// clock since, and returns the result of Look if so.
+func NewerSchema(c *Catalog, t *Txn, old *schema.Table, since uint64) (now *schema.Table, isNewer bool) {
+	cached := c.tables[old.Name]
+	if cached == nil || c.Shared {
+		return nil, false
+	}
+	if cached.schemaChangedAt <= since && c.committing(schemaWrite, old.Name) == nil {
+		return nil, false
+	}
+	now = c.Look(t, old.Name)
+	return now, !sameSchema(now, old)
+}
+
+// Names returns the sorted names of all current, dropped and uncommitted tables.
+func (c *Catalog) Names() []string { return slices.Sorted(maps.Keys(c.tables)) }
+
+// Tables returns the result of Look for every table, sorted by name.
+func (c *Catalog) Tables(t *Txn) []*schema.Table {
+	return slices.DeleteFunc(c.Objects(t), func(o *schema.Table) bool { return !o.IsTable() })
+}
+
+// Objects is Tables for the objects of all classes.
+func (c *Catalog) Objects(t *Txn) (all []*schema.Table) {
+	// Look would search the accesses of t for each name, which is slow if t creates many tables.
+	own := descriptors{}
+	own.apply(t)
+	for _, name := range c.Names() {
+		object, isOwn := own[name]
+		if !isOwn {
+			object = c.lookCommitted(name)
+		}
+		if object != nil {
+			all = append(all, object)
+		}
+	}
+	return all
+}
+
+// HasObjects reports whether there may be any object that is not a table.
+func (c *Catalog) HasObjects() bool { return c.hasObjects }
+
+// note is called with each descriptor that the catalog learns of, which may be nil.
+func (c *Catalog) note(t *schema.Table) { c.hasObjects = c.hasObjects || t != nil && !t.IsTable() }

@@ -1,0 +1,146 @@
+package exec
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"conclave/engine"
+	"conclave/sql/bind"
+	"conclave/sql/builtin"
+	"conclave/sql/schema"
+	"conclave/sql/types"
+)
+
+// The engine records each transaction's reads, and the CHECK statement searches that history for
+// isolation anomalies. A SQL statement reads more keys than its result depends on. The filters here
+// say which changes of those keys would have mattered, so that CHECK reports no anomaly for others.
+
+// predicate is the engine.RowFilter of a scan: a row matters only if it matches the terms.
+type predicate struct {
+	table   *schema.Table
+	row     bind.Range
+	terms   []*bind.Expr
+	slots   []types.Value // as they were when the scan began; nil if the terms read only row
+	args    []types.Value // of its parameters
+	context builtin.Context
+	// subqueryTerms has the other terms of the scan, once their subqueries have run. It may be nil.
+	subqueryTerms *resolvedTerms
+	// candidates is set if the rows that the statement selects are read again under a lock.
+	candidates *lockCandidates
+}
+
+// rowFilter returns the filter for the reads of a scan, or nil if all its keys matter.
+func (r *Executor) rowFilter(s *scan) engine.RowFilter {
+	terms := s.Filter
+	var subqueryTerms *resolvedTerms
+	if slices.ContainsFunc(terms, needsRun) {
+		subqueryTerms = s.subqueryTerms(r)
+		terms = slices.DeleteFunc(slices.Clone(terms), needsRun)
+	}
+	if len(terms) == 0 && subqueryTerms == nil && !s.isRelocked() {
+		return nil
+	}
+	p := r.newPredicate(s.Relation, terms)
+	p.subqueryTerms = subqueryTerms
+	p.candidates = s.lockCandidates
+	return p
+}
+
+func (r *Executor) newPredicate(relation *bind.Relation, terms []*bind.Expr) *predicate {
+	p := &predicate{
+		table: relation.Table, row: relation.Range, terms: terms, args: slices.Clone(r.args), context: r.context,
+	}
+	p.context.Poller = noLongWork{}
+	// The history keeps the filter, so it gets a copy of the slots only if it needs one.
+	if slices.ContainsFunc(terms, func(e *bind.Expr) bool { return readsOtherRows(e, p.row) }) {
+		p.slots = slices.Clone(r.slots)
+	}
+	return p
+}
+
+// predicateOnRow returns the predicate of those terms that depend only on a row of the relation.
+func (r *Executor) predicateOnRow(relation *bind.Relation, terms []*bind.Expr) *predicate {
+	needsMore := func(e *bind.Expr) bool { return !isFunctionOfRow(e, relation.Range) }
+	return r.newPredicate(relation, slices.DeleteFunc(slices.Clone(terms), needsMore))
+}
+
+// needsRun reports whether e cannot be evaluated after its statement has ended.
+func needsRun(e *bind.Expr) bool {
+	return e.Query != nil || e.IsVolatile() || slices.ContainsFunc(e.Args, needsRun)
+}
+
+func readsOtherRows(e *bind.Expr, row bind.Range) bool {
+	return e.Reads(bind.Range{Hi: row.Lo}) || e.Reads(bind.Range{Lo: row.Hi, Hi: math.MaxInt})
+}
+
+// isFunctionOfRow reports whether e can be computed from one row and the statement's parameters.
+func isFunctionOfRow(e *bind.Expr, row bind.Range) bool {
+	return !needsRun(e) && !readsOtherRows(e, row)
+}
+
+// Matters implements engine.RowFilter.
+func (p *predicate) Matters(key string, read, other *string) bool {
+	// A key that holds no whole row can belong to a matching row whenever it exists.
+	if p.table.ByColumn || !p.table.IsRowKey(key) {
+		if read != nil {
+			return p.candidates == nil
+		}
+		return other != nil
+	}
+	m := matchers.Get().(*matcher)
+	defer matchers.Put(m)
+	// A row with a move is judged as an ordinary read, but not again by its absent index entries.
+	if p.candidates != nil && (p.candidates.moves[key] == nil || read == nil) {
+		return p.candidates.matters(m, p, key, read, other)
+	}
+	if _, wasMatch := m.testRead(p, key, read); wasMatch {
+		return true
+	}
+	_, isMatch := m.test(p, key, other)
+	return isMatch
+}
+
+// RowOf implements tooling.IndexFilter.
+func (p *predicate) RowOf(entry string) (rowKey string, isEntry bool) {
+	if p.table.ByColumn {
+		return "", false
+	}
+	if index := indexWithEntry(p.table, entry); index != nil {
+		return p.table.RowKeyOf(index, entry), true
+	}
+	return "", false
+}
+
+// indexWithEntry returns the secondary index among whose entries a key is, or nil.
+func indexWithEntry(t *schema.Table, key string) *schema.Index {
+	for i := range t.Indexes {
+		if strings.HasPrefix(key, t.Indexes[i].Prefix()) {
+			return &t.Indexes[i]
+		}
+	}
+	return nil
+}
+
+// Matches reports whether a row satisfies the terms, or makes one of them fail.
+func (p *predicate) Matches(row types.Row) bool {
+	m := matchers.Get().(*matcher)
+	defer matchers.Put(m)
+	r := m.load(p, row)
+	return r.allTrue(p.terms) || r.halted
+}
+
+// existence is the engine.RowFilter of a read that only asks whether a key exists.
+type existence struct{}
+
+// Matters implements engine.RowFilter.
+func (existence) Matters(_ string, read, other *string) bool {
+	return (read == nil) != (other == nil)
+}
+
+// irrelevant is the engine.RowFilter of a read that cannot cause an anomaly: the read of a table's
+// schema, which the catalog checks for conflicts, or a read that is repeated under a lock.
+type irrelevant struct{}
+
+// Matters implements engine.RowFilter.
+func (irrelevant) Matters(string, *string, *string) bool { return false }

@@ -1,0 +1,197 @@
+package exec
+
+import (
+	"slices"
+
+	"conclave/sql/plan"
+	"conclave/sql/types"
+)
+
+// maxLookups is the number of left rows for which a join looks up an index. For any further rows it
+// reads the whole right side into a hash table.
+const maxLookups = 200
+
+// maxPairedRows is the number of right rows that a join without an equality can test in about the
+// time of one lookup. If the right side has more, the lookups go on.
+const maxPairedRows = 100
+
+// join runs a lookup join or a hash join. After the run has halted, it continues from the position
+// that these fields record.
+type join struct {
+	*plan.Join
+	left    operator // nil once it is exhausted
+	hasLeft bool     // the slots hold a left row
+	matched bool     // that row has had a match
+	lookups int
+	lookup  operator // the matches of the left row, if they are looked up
+
+	right     operator // fills the hash table
+	hasRight  bool     // the slots hold a right row that is not yet in it
+	isBuilt   bool
+	kept      []int // the slots whose values a joinRow holds
+	rows      []joinRow
+	chains    hashTable[[2]int32] // the first and last row with each key, counted from 1
+	candidate int                 // the next row to test, counted from 1; -1 before the probe
+
+	// With keepsKeys, keys has the values of RightKeys for a lockRecorder. It stops growing once it
+	// has more than maxResolvedValues rows.
+	keepsKeys bool
+	keys      []types.Row
+}
+
+// joinRow is a right row in the hash table. next is the following row with the same key, counted
+// from 1, or 0.
+type joinRow struct {
+	row     types.Row
+	next    int
+	matched bool
+}
+
+func (j *join) next(r *Executor) bool {
+	for j.left != nil {
+		if !j.hasLeft && !j.advance(r) {
+			if r.halted {
+				return false
+			}
+			// From here on, candidate is the position of nextUnmatched in rows.
+			j.left, j.candidate = nil, 0
+			break
+		}
+		if j.match(r) {
+			j.matched = true
+			return true
+		} else if r.halted {
+			return false
+		}
+		// An outer join returns an unmatched left row with NULLs on the right.
+		j.hasLeft = false
+		if !j.matched && j.Kind != "INNER" {
+			clear(r.row(j.RightSlots))
+			return true
+		}
+	}
+	return j.Kind == "FULL" && j.nextUnmatched(r)
+}
+
+// advance moves to the next left row.
+func (j *join) advance(r *Executor) bool {
+	if !j.left.next(r) {
+		return false
+	}
+	previous := j.lookup
+	j.hasLeft, j.matched, j.lookup, j.candidate = true, false, nil, -1
+	j.lookups++
+	if j.Lookup != nil && (j.Right == nil || j.lookups <= maxLookups || j.hasTooManyPairs()) {
+		j.lookup = r.reopen(previous, j.Lookup)
+	}
+	return true
+}
+
+// hasTooManyPairs reports whether lookups are cheaper than testing each row of the right side.
+func (j *join) hasTooManyPairs() bool {
+	return j.Lookup != nil && j.LeftKeys == nil && len(j.rows) > maxPairedRows
+}
+
+// match finds the next right row that matches the left one.
+func (j *join) match(r *Executor) bool {
+	if j.lookup != nil {
+		return j.lookup.next(r)
+	}
+	if j.candidate < 0 {
+		if !j.build(r) {
+			return false
+		}
+		if j.hasTooManyPairs() {
+			j.lookup = r.open(j.Lookup)
+			return j.lookup.next(r)
+		}
+		key := r.evalAll(j.LeftKeys)
+		if r.halted {
+			return false
+		}
+		j.candidate = int(j.chains.get(r, key)[0])
+	}
+	for j.candidate > 0 && r.tick() {
+		c := &j.rows[j.candidate-1]
+		j.restore(r, c.row)
+		matches := r.allTrue(j.Terms)
+		if r.halted {
+			break
+		}
+		j.candidate = c.next
+		if matches {
+			c.matched = true
+			return true
+		}
+	}
+	return false
+}
+
+// build fills the hash table, and reports whether it is complete or has been given up.
+func (j *join) build(r *Executor) bool {
+	if j.right == nil {
+		j.right, j.chains = r.open(j.Right), newHashTable[[2]int32](0)
+		j.kept = j.slotsToKeep()
+	}
+	for !j.isBuilt && !j.hasTooManyPairs() && (j.hasRight || j.right.next(r)) {
+		key := r.evalAll(j.RightKeys)
+		j.hasRight = r.halted
+		if r.halted {
+			return false
+		}
+		// A NULL key matches nothing, so its row joins no chain. A FULL join still returns it.
+		j.rows = appendDoubling(j.rows, joinRow{row: r.gather(j.kept)})
+		if slices.Contains(key, null) {
+			continue
+		}
+		chain := j.chains.get(r, key)
+		if chain[0] == 0 {
+			chain[0] = int32(len(j.rows))
+			if j.keepsKeys && len(j.keys) <= maxResolvedValues {
+				j.keys = append(j.keys, slices.Clone(key))
+			}
+		} else {
+			j.rows[chain[1]-1].next = len(j.rows)
+		}
+		j.chains.set(r, key, [2]int32{chain[0], int32(len(j.rows))})
+	}
+	j.isBuilt = !r.halted
+	return j.isBuilt
+}
+
+// slotsToKeep returns the slots of the right side, without the columns that its scan skips because
+// the statement does not use them.
+func (j *join) slotsToKeep() []int {
+	var skipped uint64
+	if s, isScan := j.right.(*scan); isScan && s.Range == j.RightSlots {
+		skipped = s.reader.skipped
+	}
+	width := j.RightSlots.Hi - j.RightSlots.Lo
+	kept := make([]int, 0, width)
+	for column := range width {
+		if skipped&(1<<column) == 0 {
+			kept = append(kept, j.RightSlots.Lo+column)
+		}
+	}
+	return kept
+}
+
+// restore puts a row of the hash table back into its slots.
+func (j *join) restore(r *Executor, row types.Row) {
+	for i, slot := range j.kept {
+		r.slots[slot] = row[i]
+	}
+}
+
+// nextUnmatched returns the right rows of a FULL join that had no match.
+func (j *join) nextUnmatched(r *Executor) bool {
+	for j.build(r) && j.candidate < len(j.rows) {
+		j.candidate++
+		if !j.rows[j.candidate-1].matched {
+			clear(r.row(j.LeftSlots))
+			j.restore(r, j.rows[j.candidate-1].row)
+			return true
+		}
+	}
+	return false
+}

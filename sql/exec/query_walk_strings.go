@@ -1,0 +1,51 @@
+package exec
+
+import (
+	"slices"
+	"strings"
+
+	"conclave/engine"
+	"conclave/sql/schema"
+)
+
+// A string in the middle of a key ends in a slash, and its own slashes are escaped. So the keys are out
+// of order wherever a string has a byte up to '/': "a b/" sorts before "a/". With Order.SortsStrings a
+// walker restores the order. It sorts each page, and splits the span at the page's last string.
+
+// splitAt divides the keys of part from prefix on into parts whose strings are in ascending order.
+func (part walkPart) splitAt(prefix string) (parts []walkPart) {
+	add := func(from, to string, unsortedFrom int) {
+		span := schema.Span{From: max(part.span.From, from), To: min(part.span.To, to)}
+		parts = append(parts, walkPart{span: span, unsortedFrom: unsortedFrom})
+	}
+	add(prefix+"/", prefix+"0", 0) // the string ends here
+	add(prefix, prefix+"%", len(prefix)+1)
+	add(prefix+"%25", prefix+"%26", len(prefix)+len("%25"))
+	add(prefix+"&", prefix+"/", len(prefix)+1)
+	add(prefix+"%2F", prefix+"%2G", len(prefix)+len("%2F"))
+	add(prefix+"0", part.span.To, part.unsortedFrom)
+	return parts
+}
+
+// orderedPrefix returns the start of a key that compares with other keys of the part as its string does.
+func (part walkPart) orderedPrefix(key string) string {
+	if part.unsortedFrom == 0 || len(key) < part.unsortedFrom {
+		return key
+	}
+	return key[:part.unsortedFrom] + schema.OrderedPrefix(key[part.unsortedFrom:])
+}
+
+// splitPage returns the pairs of a full page that precede all unread strings, and the parts after them.
+func (part walkPart) splitPage(page []engine.Pair) ([]engine.Pair, []walkPart) {
+	prefix := part.orderedPrefix(page[len(page)-1].Key)
+	n := slices.IndexFunc(page, func(p engine.Pair) bool { return strings.HasPrefix(p.Key, prefix) })
+	part.span.From = page[n].Key
+	return page[:n], part.splitAt(prefix)
+}
+
+// sortByString sorts pairs by the string that starts at an offset in their keys.
+func sortByString(pairs []engine.Pair, offset int) {
+	slices.SortStableFunc(pairs, func(a, b engine.Pair) int {
+		return strings.Compare(schema.FirstPart(a.Key[offset:]), schema.FirstPart(b.Key[offset:]))
+	})
+}

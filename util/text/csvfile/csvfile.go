@@ -1,0 +1,132 @@
+// Package csvfile reads CSV files, as saved by spreadsheets or written by hand, and changes single
+// cells in them.
+//
+//	file ──▸ decode ──▸ text ──▸ parseRows ──▸ rows of cells
+//	         UTF-8, UTF-16,      comma, semicolon
+//	         Windows-1252        or tab
+package csvfile
+
+import (
+	"bytes"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/encoding"
+
+	"conclave/util/text/lazy"
+)
+
+// File is a parsed file.
+type File struct {
+	Rows      []Row
+	Empty     []int // the numbers of the empty lines between the rows
+	Separator string
+	// GuessedWord is a word that is spelt right if Windows-1252 is the right guess. It is "" if the
+	// encoding was not guessed.
+	GuessedWord string
+
+	src      []byte
+	encoding encoding.Encoding
+	text     string // src in UTF-8, with its byte order mark and its line endings
+}
+
+// Row is a non-empty row, without its trailing empty cells.
+type Row struct {
+	Number int // of its first line
+	Cells  []string
+}
+
+// Cell returns the cell in a column, or "" if the row has none.
+func (r Row) Cell(column int) string {
+	if column < 0 || column >= len(r.Cells) {
+		return ""
+	}
+	return r.Cells[column]
+}
+
+// Error describes a problem in a file: its line (0 for the whole file), what is wrong and how to
+// fix it with the options of IMPORT.
+type Error struct {
+	Line      int
+	What, Fix string
+}
+
+// Read parses a file. An empty separator or encoding is detected.
+func Read(src []byte, separator, encoding string) (*File, *Error) {
+	f := &File{src: src}
+	text, err := f.decode(encoding)
+	if err != nil {
+		return nil, err
+	}
+	return f, f.parseRows(text, separator)
+}
+
+// IsEditable reports whether Edit can keep the bytes of the other cells. Some legacy encodings have
+// two codes for one character.
+func (f *File) IsEditable() bool { return bytes.Equal(f.Edit(nil), f.src) }
+
+// Edits holds new cells, by Row.Number and column.
+type Edits map[int]map[int]string
+
+var lineEnd = lazy.Regexp(`\r\n?|\n`)
+
+// Edit returns the file with some cells replaced or added. All other bytes stay as they are.
+func (f *File) Edit(edits Edits) []byte {
+	starts := []int{len(f.text) - len(strings.TrimPrefix(f.text, byteOrderMark))}
+	for _, end := range lineEnd().FindAllStringIndex(f.text, -1) {
+		starts = append(starts, end[1])
+	}
+	var text strings.Builder
+	copied := 0
+	for _, row := range f.Rows {
+		start := starts[row.Number-1]
+		fields, length := f.rawFields(f.text[start:])
+		for column, value := range edits[row.Number] {
+			for len(fields) <= column {
+				fields = append(fields, "")
+			}
+			fields[column] = f.formatField(value, strings.HasPrefix(fields[column], `"`))
+		}
+		text.WriteString(f.text[copied:start] + strings.Join(fields, f.Separator))
+		copied = start + length
+	}
+	out, _ := f.encoding.NewEncoder().String(text.String() + f.text[copied:]) // see IsEditable
+	return []byte(out)
+}
+
+// rawFields returns the fields of the valid record at the start of text, with their quotes and
+// spaces, and the record's length without its line ending.
+func (f *File) rawFields(text string) (fields []string, length int) {
+	start, isQuoted := 0, false
+	for i, r := range text {
+		switch {
+		case r == '"':
+			isData := f.Separator == tab && text[start] != '"' // see parseWith
+			isQuoted = !isQuoted && !isData
+		case isQuoted:
+		case r == '\r' || r == '\n':
+			return append(fields, text[start:i]), i
+		case string(r) == f.Separator:
+			fields, start = append(fields, text[start:i]), i+len(f.Separator)
+		}
+	}
+	return append(fields, text[start:]), len(text)
+}
+
+// formatField quotes a value if necessary, and replaces the characters that the encoding lacks.
+func (f *File) formatField(value string, wasQuoted bool) string {
+	encoder := f.encoding.NewEncoder()
+	value = strings.Map(func(r rune) rune {
+		if r <= unicode.MaxASCII {
+			return r
+		}
+		if _, err := encoder.String(string(r)); err != nil || r == unicode.ReplacementChar {
+			return '?'
+		}
+		return r
+	}, value)
+	if wasQuoted || strings.ContainsAny(value, "\" \r\n"+f.Separator) {
+		return quote(value)
+	}
+	return value
+}

@@ -1,0 +1,45 @@
+// Package shellword quotes the arguments of a command that the user is meant to paste into a shell.
+package shellword
+
+import (
+	"runtime"
+	"strings"
+
+	"conclave/util/text/lazy"
+)
+
+// Quote returns s as one word for this system's shells.
+func Quote(s string) string {
+	if runtime.GOOS == "windows" {
+		return quoteWindows(s)
+	}
+	return quotePOSIX(s)
+}
+
+var (
+	// zsh expands a word that starts with =.
+	plainPOSIX = lazy.Regexp(`^[\w@%+:,./-][\w@%+=:,./-]*$`)
+	// In PowerShell, a comma builds an array, and @ expands one.
+	plainWindows = lazy.Regexp(`^[\w%+=:./-]+$`)
+	// A Windows program takes backslashes literally, unless a quote follows them.
+	backslashesBeforeQuote = lazy.Regexp(`(\\*)("|$)`)
+)
+
+func quotePOSIX(s string) string {
+	switch {
+	case plainPOSIX().MatchString(s):
+		return s
+	case strings.Contains(s, "'") && !strings.ContainsAny(s, "\"$`\\!"):
+		return `"` + s + `"`
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
+
+// quoteWindows uses double quotes, the only ones that both cmd and PowerShell know.
+func quoteWindows(s string) string {
+	if plainWindows().MatchString(s) {
+		return s
+	}
+	s = backslashesBeforeQuote().ReplaceAllString(s, "$1$1$2")
+	return `"` + strings.ReplaceAll(s, `"`, `\"`) + `"`
+}
