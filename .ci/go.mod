@@ -8,7 +8,6 @@ tool (
 )
 
 require (
-	golang.org/x/exp v0.0.0-20261211212107-2c960c75c82f
 	golang.org/x/mod v0.44.0
 	golang.org/x/tools v0.54.0
 )

@@ -6,13 +6,13 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"golang.org/x/exp/apidiff"
 )
 
-// typeNames returns the qualified names of the exported types and aliases of m, in order.
-func typeNames(m *apidiff.Module) (names []string) {
-	objects := exported(m)
+// unsupportedType is the name of the types whose members may change in any release.
+const unsupportedType = "Tooling"
+
+// typeNames returns the qualified names of the exported types and aliases, in order.
+func typeNames(objects api) (names []string) {
 	for _, name := range slices.Sorted(maps.Keys(objects)) {
 		if _, isType := objects[name].(*types.TypeName); isType {
 			names = append(names, name)
@@ -31,20 +31,16 @@ type lister struct {
 	isParameter bool      // describe is inside a value that the caller would have to supply
 }
 
-// add adds a property of a declared name.
-func (l *lister) add(name, text string) { l.declare(name, nil, text) }
-
-// declare adds the declaration of an object.
-func (l *lister) declare(name string, o types.Object, text string) {
-	l.facts[name] = fact{text: text, object: o, mentions: l.met}
+// add adds a fact about a name.
+func (l *lister) add(name, text string) {
+	l.facts[name] = fact{text: text, mentions: l.met}
 	l.met = nil
 }
 
-// declarations lists the facts about the exported names of m. A compatible version has all the facts
+// declarations lists the facts about the exported names. A compatible version has all the facts
 // of the version whose type names are released.
-func declarations(m *apidiff.Module, released []string) *lister {
+func declarations(objects api, released []string) *lister {
 	l := &lister{names: map[*types.TypeName]string{}, facts: map[string]fact{}}
-	objects := exported(m)
 	for _, name := range slices.Backward(released) {
 		if o, isType := objects[name].(*types.TypeName); isType {
 			if named, ok := types.Unalias(o.Type()).(*types.Named); ok && isOwn(named) {
@@ -55,16 +51,18 @@ func declarations(m *apidiff.Module, released []string) *lister {
 	for name, o := range objects {
 		switch o := o.(type) {
 		case *types.TypeName:
-			l.declare(name, o, "type "+l.describe(o.Type()))
-			l.addMembers(name, types.Unalias(o.Type()))
-			l.addConstraints(name, o.Type())
+			l.add(name, "type "+l.describe(o.Type()))
+			if o.Name() != unsupportedType {
+				l.addMembers(name, types.Unalias(o.Type()))
+				l.addConstraints(name, o.Type())
+			}
 		case *types.Const:
-			l.declare(name, o, "const "+l.describe(o.Type()))
+			l.add(name, "const "+l.describe(o.Type()))
 			l.add(name+" (constant)", "of value "+o.Val().ExactString())
 		case *types.Var:
-			l.declare(name, o, "var "+l.describe(o.Type()))
+			l.add(name, "var "+l.describe(o.Type()))
 		default:
-			l.declare(name, o, l.describe(o.Type()))
+			l.add(name, l.describe(o.Type()))
 		}
 	}
 	return l
@@ -97,7 +95,7 @@ func (l *lister) addMembers(name string, t types.Type) {
 	for prefix, receiver := range map[string]types.Type{"": t, "*": types.NewPointer(t)} {
 		for m := range types.NewMethodSet(receiver).Methods() {
 			if m.Obj().Exported() {
-				l.declare(prefix+name+"."+m.Obj().Name(), m.Obj(), "method "+l.describe(m.Type()))
+				l.add(prefix+name+"."+m.Obj().Name(), "method "+l.describe(m.Type()))
 			}
 		}
 	}
@@ -108,7 +106,7 @@ func (l *lister) addMembers(name string, t types.Type) {
 func (l *lister) addFields(name string, t types.Type, s *types.Struct) {
 	for field := range s.Fields() {
 		if found, path, _ := types.LookupFieldOrMethod(t, true, nil, field.Name()); found == field {
-			l.declare(name+"."+field.Name(), field, "field "+l.describeField(field.Type()))
+			l.add(name+"."+field.Name(), "field "+l.describe(field.Type()))
 			if len(path) == 1 {
 				l.add(name+"{"+field.Name()+"}", "a key of literals")
 			}
@@ -119,15 +117,6 @@ func (l *lister) addFields(name string, t types.Type, s *types.Struct) {
 	}
 }
 
-// describeField is describe for the type of a field. A program cannot write a function whose result
-// has no released name. It can only copy such a field or set it to nil, as with a pointer to that result.
-func (l *lister) describeField(t types.Type) string {
-	if text := l.describe(t); text != "func() (*unnamed)" {
-		return text
-	}
-	return "*unnamed"
-}
-
 // describe prints a type without aliases and without the names of parameters. The module's own
 // types that have no released name all print alike.
 func (l *lister) describe(t types.Type) string {
@@ -135,7 +124,8 @@ func (l *lister) describe(t types.Type) string {
 	case *types.Named:
 		name, isReleased := l.names[t.Obj()]
 		if isOwn(t) {
-			l.met = append(l.met, mention{t, !isReleased && !l.isParameter})
+			isInternal := strings.Contains(t.Obj().Pkg().Path(), "/internal/")
+			l.met = append(l.met, mention{t, isInternal && !isReleased && !l.isParameter})
 		}
 		if !isOwn(t) {
 			name = types.TypeString(t.Origin(), nil)

@@ -11,42 +11,44 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/exp/apidiff"
 	"golang.org/x/tools/go/packages"
 )
 
-// load returns the importable packages of the module in dir. It type-checks their declarations from
-// source, which takes seconds, where compiling a release for its export data takes minutes.
-func load(dir string) (*apidiff.Module, error) {
+// An api has the exported package-level objects of some packages, by qualified name.
+type api map[string]types.Object
+
+// load returns the API of some packages of the module in dir. It type-checks their declarations from
+// source, which takes seconds, where compiling them for their export data takes a minute.
+func load(dir string, patterns []string) (api, error) {
 	roots, err := packages.Load(&packages.Config{
 		Dir: dir, Env: append(os.Environ(), "CGO_ENABLED=0"),
-		Mode: packages.NeedName | packages.NeedFiles | packages.NeedImports | packages.NeedDeps |
-			packages.NeedModule,
-	}, "./...")
+		Mode: packages.NeedName | packages.NeedFiles | packages.NeedImports | packages.NeedDeps,
+	}, patterns...)
 	if err != nil {
 		return nil, err
 	}
 	if packages.PrintErrors(roots) > 0 || len(roots) == 0 {
 		return nil, fmt.Errorf("cannot list the packages of %s", dir)
 	}
-	module := &apidiff.Module{Path: roots[0].Module.Path}
+	objects := api{}
 	for _, p := range roots {
-		if p.Name == "main" || len(p.GoFiles) == 0 || strings.Contains(p.PkgPath+"/", "/internal/") {
-			continue
-		}
 		declared, err := typeCheck(p)
 		if err != nil {
 			return nil, err
 		}
-		module.Packages = append(module.Packages, declared)
+		for _, name := range declared.Scope().Names() {
+			if o := declared.Scope().Lookup(name); o.Exported() {
+				objects[p.PkgPath+"."+name] = o
+			}
+		}
 	}
-	return module, nil
+	return objects, nil
 }
 
 var files = token.NewFileSet()
 
 // checked has the packages that were type-checked, by their files and their checked imports. The
-// releases share most of their libraries, and the two modules of a release share its packages.
+// two versions share their libraries.
 var checked = map[string]*types.Package{}
 
 type importer func(path string) (*types.Package, error)

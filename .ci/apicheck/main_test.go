@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
-
-	"golang.org/x/exp/apidiff"
 )
 
 const released = `
@@ -26,7 +24,7 @@ const First = q.First
 func Start(j []Job) {}
 `
 
-func loadSources(t *testing.T, public, internal string) *apidiff.Module {
+func loadSources(t *testing.T, public, internal string) api {
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, fstest.MapFS{
 		"go.mod":          {Data: []byte("module conclave\ngo 1.25\n")},
@@ -35,7 +33,7 @@ func loadSources(t *testing.T, public, internal string) *apidiff.Module {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	m, err := load(dir)
+	m, err := load(dir, []string{"./p"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -55,7 +53,7 @@ func TestChangesBehindAliases(t *testing.T) {
 		{"= 1", "= 2", "p.First (constant): was of value 1"},
 		{"Other int", "Other uint", "p.Other (underlying type): was int, is uint"},
 		{"Other int", "Other = Kind", "p.Other: was type conclave/p.Other"},
-		{"func Start(j []Job) {}", "", "Start: removed"},
+		{"func Start(j []Job) {}", "", "p.Start: no longer func"},
 		{"[]Job", "[]*Job", "p.Start: was func"},
 	} {
 		change := func(source string) string { return strings.Replace(source, test.from, test.to, 1) }
@@ -100,38 +98,17 @@ type Input struct{ Size int8 }
 	}
 }
 
-func TestAddedNames(t *testing.T) {
+func TestOnlyToolingMayLoseMethods(t *testing.T) {
 	const public = `
-import "conclave/internal/q"
-type UI = q.UI
-type Window = UI
+type Cluster struct{}
+type Tooling struct{}
+func (Cluster) Tooling() Tooling { return Tooling{} }
+func (Cluster) Now() {}
+func (Tooling) Now() {}
 `
-	old := loadSources(t, public, "type UI struct{ Card Card }\ntype Card struct{ Title string }")
-	current := loadSources(t, public+"const Limit = 1", `
-type UI struct{ Card, Backup Card; Opening, hidden bool; Panel *Panel }
-type Card struct{ Title string }
-func (Card) Draw() {}
-type Panel struct{ Rows []Row; Next *Panel }
-type Row struct{ Text string }
-var Unreached int`)
-	want := "conclave/p." + strings.Join([]string{
-		"Limit", "UI.Backup", "UI.Card.Draw", "UI.Opening",
-		"UI.Panel", "UI.Panel.Next", "UI.Panel.Rows", "UI.Panel.Rows.Text",
-	}, " conclave/p.")
-	if got := strings.Join(addedNames(old, current), " "); got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
-func TestOnlyHooksMayBeRemoved(t *testing.T) {
-	for message, want := range map[string]bool{
-		"./repl/session.hooks.EndFile: removed":     true,
-		"./repl/session.(*Sessions).End: removed":   false,
-		"./repl/session.Internal: removed":          false,
-		"./repl/result.hooks.WithoutAnAccessor: no": false,
-	} {
-		if got := concernsHook(message); got != want {
-			t.Errorf("%s: got %t", message, got)
-		}
+	current := loadSources(t, strings.ReplaceAll(public, "Now", "Time"), "")
+	got := strings.Join(breakingChanges(loadSources(t, public, ""), current), "\n")
+	if !strings.Contains(got, "p.Cluster.Now: no longer") || strings.Contains(got, "Tooling") {
+		t.Errorf("got %q", got)
 	}
 }

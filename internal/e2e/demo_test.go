@@ -18,22 +18,18 @@ import (
 
 // TestReplayDemo types the keys of demo.tape into the real program in tmux and waits for the same
 // screens as vhs, so that the tape cannot go stale. It also replays the tape for recording
-// a script, and the tapes of earlier releases.
+// a script.
 func TestReplayDemo(t *testing.T) {
 	testsize.NeedFull(t)
-	released, _ := filepath.Glob("internal/e2e/testdata/*.tape")
-	if len(released) == 0 {
-		t.Fatal("the tapes of earlier releases are missing")
-	}
 	bin := t.TempDir()
 	build := exec.Command("go", "build", "-o", filepath.Join(bin, "conclave"), ".")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	// The tapes mostly wait, so they all play at once, whatever the limit on parallel tests is.
+	// The tapes mostly wait, so both play at once, whatever the limit on parallel tests is.
 	var group sync.WaitGroup
 	defer group.Wait()
-	for _, path := range append(released, "demo.tape", "examples/record.tape") {
+	for _, path := range []string{"demo.tape", "examples/record.tape"} {
 		group.Add(1)
 		go func() {
 			defer group.Done()

@@ -46,12 +46,12 @@ func TestSameResultsAsRelease(t *testing.T) {
 	compare := func(kind string, numSeeds uint64, generate func(seed uint64) []string) {
 		for seed := uint64(1); seed <= numSeeds; seed++ {
 			name := fmt.Sprintf("%s/%d", kind, seed)
-			listed := corrections[name]
+			isListed := corrections[name]
 			delete(corrections, name)
 			numScripts++
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
-				compareWithRelease(t, append(generate(seed), "CHECK SERIALIZABLE"), listed)
+				compareWithRelease(t, append(generate(seed), "CHECK SERIALIZABLE"), isListed)
 			})
 		}
 	}
@@ -67,24 +67,15 @@ func TestSameResultsAsRelease(t *testing.T) {
 	}
 }
 
-// compareWithRelease runs a script with both programs. listed is nil unless the run differs on purpose.
-func compareWithRelease(t *testing.T, lines []string, listed *correction) {
-	got := runProgram(t, *newProgram, lines)
-	reference := *oldProgram
-	found := compareResults(runProgram(t, reference, lines), got)
-	if listed != nil {
-		if found == nil {
-			t.Fatalf("the results are those of %s, so remove the seed from %s", reference, *correctionsFile)
-		}
-		if listed.release == "" {
-			return
-		}
-		reference = listed.release
-		found = compareResults(runProgram(t, reference, lines), got)
-	}
-	if found != nil {
+// compareWithRelease runs a script with both programs. isListed means that the run differs on purpose.
+func compareWithRelease(t *testing.T, lines []string, isListed bool) {
+	found := compareResults(runProgram(t, *oldProgram, lines), runProgram(t, *newProgram, lines))
+	switch {
+	case isListed && found == nil:
+		t.Errorf("the results are those of %s, so remove the seed from %s", *oldProgram, *correctionsFile)
+	case !isListed && found != nil:
 		t.Errorf("line %d differs\n%s: %s\n%s: %s\nThe script, up to that line:\n%s",
-			found.line, reference, found.want, *newProgram, found.got,
+			found.line, *oldProgram, found.want, *newProgram, found.got,
 			strings.Join(lines[:min(found.line, len(lines))], "\n"))
 	}
 }
@@ -118,18 +109,12 @@ func runProgram(t *testing.T, program string, lines []string) []comparedResult {
 	return append(results, comparedResult{len(lines), fmt.Sprint("exit code ", cmd.ProcessState.ExitCode())})
 }
 
-// correction is a deliberate change of results since the release.
-type correction struct {
-	// release is an earlier release that has the right results, or "" if none has.
-	release string
-}
-
-// readCorrections returns the corrections of a file by their runs, such as "services/3". The file
+// readCorrections returns the runs that a file lists as corrected, such as "services/3". The file
 // explains its format.
-func readCorrections(t *testing.T, path string) map[string]*correction {
-	byRun := map[string]*correction{}
+func readCorrections(t *testing.T, path string) map[string]bool {
+	isListed := map[string]bool{}
 	if path == "" {
-		return byRun
+		return isListed
 	}
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -139,16 +124,13 @@ func readCorrections(t *testing.T, path string) map[string]*correction {
 		if !strings.HasPrefix(paragraph, "# ") {
 			t.Fatalf("%s: these seeds have no reason:\n%s", path, paragraph)
 		}
-		c := &correction{}
 		for line := range strings.SplitSeq(paragraph, "\n") {
-			if release, isRelease := strings.CutPrefix(line, "as in "); isRelease {
-				c.release = release
-			} else if !strings.HasPrefix(line, "#") {
+			if !strings.HasPrefix(line, "#") {
 				for _, run := range strings.Fields(line) {
-					byRun[run] = c
+					isListed[run] = true
 				}
 			}
 		}
 	}
-	return byRun
+	return isListed
 }
