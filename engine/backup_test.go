@@ -64,7 +64,7 @@ func TestBackupThatFails(t *testing.T) {
 			t.Errorf("%v leaves %v", err, names)
 		}
 		if names, _ := interrupted.List("data"); len(names) > 0 {
-			if restored, err := open(Options{Dir: "data"}, interrupted); err == nil {
+			if restored, err := open(Options{Dir: "data"}, interrupted, false); err == nil {
 				wantPairs(t, restored, "ann=1 zoe=1")
 			}
 		}
@@ -123,7 +123,7 @@ func TestBackupHasItsOwnStamps(t *testing.T) {
 	noError(t, err, commitPairs(t, c, "a", "1"), c.backup("data", files), c.backup("twin", files))
 	twin, _ := files.ReadFile("twin/n1/log")
 	rewrite(t, files, "data/n1/log", func([]byte) []byte { return twin })
-	_, err = open(Options{Dir: "data"}, files)
+	_, err = open(Options{Dir: "data"}, files, false)
 	wantError(t, err, ErrCorrupt, "different clusters")
 }
 

@@ -55,7 +55,7 @@ func clientsOf(c *Cluster) *client.Clients    { return &stateOf(c).clients }
 // cluster that the options describe (ErrLimit). An I/O error is ErrUnavailable.
 func New(o Options) (*Cluster, error) {
 	if o.Dir != "" {
-		return open(o, vfs.OS)
+		return open(o, vfs.OS, false)
 	}
 	shape, err := o.shape()
 	if err != nil {

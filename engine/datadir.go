@@ -26,8 +26,9 @@ func noFoldersError() error {
 	return view.Errorf(view.ErrUnavailable, "a browser cannot have a data folder or a backup.")
 }
 
-// open starts the cluster in o.Dir, or creates one there.
-func open(o Options, fs vfs.System) (*Cluster, error) {
+// open starts the cluster in o.Dir, or creates one there. isProvisional applies to a cluster that it
+// creates: see NewProvisional.
+func open(o Options, fs vfs.System, isProvisional bool) (*Cluster, error) {
 	if !supportsFolders {
 		return nil, noFoldersError()
 	}
@@ -48,7 +49,7 @@ func open(o Options, fs vfs.System) (*Cluster, error) {
 	}
 	var c *Cluster
 	if dir.Stored == nil {
-		dir.Provisional = o.Provisional
+		dir.Provisional = isProvisional
 		c, err = create(o, dir)
 	} else if err = cmp.Or(o.checkShape(dir.Shape), o.Settings.check(dir.Shape.Replicas)); err == nil {
 		c, err = start(o, &clusterState{shape: dir.Shape, dir: dir})

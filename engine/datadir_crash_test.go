@@ -138,7 +138,7 @@ func (l *ledger) verify(c *Cluster) error {
 // verifyIn opens the cluster in fs, checks it, and increments each account and a key of each range.
 // The next start must find the same commits, and nothing to repair.
 func (l *ledger) verifyIn(fs *memfs.FS, o Options) error {
-	c, err := open(o, fs)
+	c, err := open(o, fs, false)
 	if err != nil {
 		return err
 	}
@@ -164,7 +164,7 @@ func verifySecondStart(c *Cluster, fs *memfs.FS, o Options) error {
 		return nil
 	}
 	first := c.Keys("", 1000) // it also finishes the syncs
-	second, err := open(o, fs.AfterPowerFailure(nil))
+	second, err := open(o, fs.AfterPowerFailure(nil), false)
 	if err != nil {
 		return fmt.Errorf("the second start: %w", err)
 	}
@@ -191,7 +191,7 @@ func (l *ledger) runScenario(fs *memfs.FS, s scenario) {
 		func(c *Cluster) error { return c.Split("a2", "") },
 		func(c *Cluster) error { return c.Checkpoint("") },
 	}} {
-		c, err := open(o, fs)
+		c, err := open(o, fs, false)
 		if err != nil {
 			continue
 		}
@@ -367,7 +367,7 @@ func TestDirSurvivesRandomFaults(t *testing.T) {
 				return nil
 			}
 			o.Seed, told.noWait = random.Uint64(), true
-			c, err := open(o, old)
+			c, err := open(o, old, false)
 			if err == nil {
 				err = told.verify(c)
 			}

@@ -74,7 +74,7 @@ func TestDirWorksAfterEachFailureOfAStatement(t *testing.T) {
 
 // failDuringStatement reports whether the statement has as many as n file operations.
 func failDuringStatement(t *testing.T, files *memfs.FS, n int, statement func(*Cluster) error) bool {
-	c, err := open(Options{Dir: "data"}, files)
+	c, err := open(Options{Dir: "data"}, files, false)
 	noError(t, err)
 	defer c.Close()
 	failure := failNth(files, n)
@@ -88,7 +88,7 @@ func failDuringStatement(t *testing.T, files *memfs.FS, n int, statement func(*C
 	if failedOp != "" && err == nil && c.DiskError() == nil {
 		t.Error("the failure is not reported")
 	}
-	reopened, openErr := open(Options{Dir: "data"}, files.AfterPowerFailure(nil))
+	reopened, openErr := open(Options{Dir: "data"}, files.AfterPowerFailure(nil), false)
 	noError(t, openErr)
 	defer reopened.Close()
 	if got := layoutOf(reopened); err == nil && got != layout {
@@ -121,7 +121,7 @@ func TestDirReportsEachFailureOfAStart(t *testing.T) {
 	for n := 2; ; n++ {
 		files := crashed.AfterPowerFailure(nil)
 		failure := failNth(files, n)
-		c, err := open(Options{Dir: "data"}, files)
+		c, err := open(Options{Dir: "data"}, files, false)
 		failedOp := failure.end()
 		if failedOp == "" {
 			noError(t, err, c.Close())

@@ -141,7 +141,7 @@ func TestDirCopiedWhileRunningIsRefusedOrWhole(t *testing.T) {
 					return slices.Concat(header[:headerSize], rest[headerSize:])
 				})
 			}
-			c, err := open(o, copied)
+			c, err := open(o, copied, false)
 			if err != nil {
 				wantError(t, err, ErrCorrupt, "is older than")
 				continue
@@ -423,7 +423,7 @@ var (
 
 // finishReshape opens what a failure has left after done steps, checks it, and repeats the rest.
 func (l *ledger) finishReshape(fs *memfs.FS, o Options, done int) error {
-	c, err := open(o, fs)
+	c, err := open(o, fs, false)
 	if err != nil {
 		return err
 	}

@@ -67,7 +67,7 @@ func TestDirRefusesInconsistentManifest(t *testing.T) {
 	} {
 		files := whole.AfterPowerFailure(nil)
 		editManifest(t, files, edit[0], edit[1])
-		_, err := open(Options{Dir: "data"}, files)
+		_, err := open(Options{Dir: "data"}, files, false)
 		if !errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), edit[2]) {
 			t.Errorf("%s = %s: %v", edit[0], edit[1], err)
 		}
@@ -81,7 +81,7 @@ func TestDirRefusesMissingAndShortFiles(t *testing.T) {
 		files := whole.AfterPowerFailure(nil)
 		damage(files)
 		for range 2 { // a refusal unlocks the folder
-			_, err := open(Options{Dir: "data"}, files)
+			_, err := open(Options{Dir: "data"}, files, false)
 			wantError(t, err, ErrCorrupt, want)
 		}
 	}
@@ -123,7 +123,7 @@ func TestDirReportsErrorsOfReading(t *testing.T) {
 		files.Before = func(op, path string) error {
 			return map[string]error{failing: syscall.EIO}[op+" "+path]
 		}
-		_, err := open(Options{Dir: "data"}, files)
+		_, err := open(Options{Dir: "data"}, files, false)
 		if !errors.Is(err, ErrUnavailable) || !errors.Is(err, syscall.EIO) {
 			t.Errorf("%s: %v", failing, err)
 		}
@@ -145,7 +145,7 @@ func TestDirCreationReportsEachError(t *testing.T) {
 			failed = op + " " + path
 			return syscall.EIO
 		}
-		c, err := open(o, files)
+		c, err := open(o, files, false)
 		if failed == "" {
 			ops.Store(failing)
 			noError(t, err, commitPairs(t, c, "a", "1"))
@@ -381,7 +381,7 @@ func TestDirRefusesOlderLogAfterRemovedNode(t *testing.T) {
 		mixed := files.AfterPowerFailure(nil)
 		old, _ := early.ReadFile(path)
 		rewrite(t, mixed, path, func([]byte) []byte { return old })
-		_, err = open(Options{Dir: "data"}, mixed)
+		_, err = open(Options{Dir: "data"}, mixed, false)
 		wantError(t, err, ErrCorrupt, filepath.FromSlash(path)+" is older")
 	}
 }

@@ -5,16 +5,20 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/inspect"
+	"conclave/engine/internal/vfs"
 )
 
 // This file has what a program needs when it starts on a data folder: to fill a new one
 // atomically, and to rebuild its own state from a recovered one.
 
 // NewProvisional is like New, but a cluster that it creates in o.Dir counts as absent until
-// Establish. If the program ends before it has stored its initial data, the next start begins anew.
+// [Tooling.Establish]. If the program ends before it has stored its initial data, the next start
+// begins anew.
 func NewProvisional(o Options) (*Cluster, error) {
-	o.Provisional = true
-	return New(o)
+	if o.Dir == "" {
+		return New(o)
+	}
+	return open(o, vfs.OS, true)
 }
 
 // Establish ends the effect of NewProvisional: from now on New recovers this cluster. It does

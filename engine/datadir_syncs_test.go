@@ -180,7 +180,7 @@ func TestDirInspectionOfUnsyncedAndDamagedRecords(t *testing.T) {
 func TestDirOfFormat1WithoutManifestIsDamaged(t *testing.T) {
 	dir := copyOf(t, samplePath(1, 1))
 	noError(t, os.Remove(filepath.Join(dir, "manifest")))
-	_, err := open(Options{Dir: dir}, vfs.OS)
+	_, err := open(Options{Dir: dir}, vfs.OS, false)
 	wantError(t, err, ErrCorrupt, "the file is missing")
 }
 

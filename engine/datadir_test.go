@@ -47,7 +47,7 @@ func openIn(t *testing.T, fs vfs.System, o Options) *Cluster {
 	if o.Dir == "" {
 		o.Dir = "data"
 	}
-	c, err := open(o, fs)
+	c, err := open(o, fs, false)
 	noError(t, err)
 	t.Cleanup(func() {
 		if files, isMemory := fs.(*memfs.FS); isMemory && files.Before == nil {
@@ -220,7 +220,7 @@ func TestDirReportsEveryDamagedByte(t *testing.T) {
 		for at := range whole {
 			flip := func(b []byte) []byte { b[at] ^= 0x40; return b }
 			rewrite(t, fs, path, flip)
-			_, err := open(Options{Dir: "data"}, fs)
+			_, err := open(Options{Dir: "data"}, fs, false)
 			wantError(t, err, ErrCorrupt, filepath.FromSlash(path))
 			offset, _ := strconv.Atoi(offsetIn.FindStringSubmatch(err.Error())[1])
 			if isLog := path == "data/n1/log"; isLog && (offset > at || offset < at-40 && at >= headerSize) {

@@ -201,10 +201,8 @@ func (e *Explorer) HasFailed(id uint64) bool {
 // Fingerprinter computes fingerprints. It reuses its buffers between calls.
 type Fingerprinter struct {
 	state any // a *transition.Fingerprinter, once it has been used; see Cluster
-	// Exact keeps read-only transactions from being interchangeable; see Of.
-	//
-	// Deprecated: only conclave's own model checker needs it.
-	Exact bool
+	// KeepsReadOnlyOrder makes the order among read-only transactions part of a fingerprint.
+	KeepsReadOnlyOrder bool
 }
 
 func fingerprinterOf(f *Fingerprinter) *transition.Fingerprinter {
@@ -214,15 +212,12 @@ func fingerprinterOf(f *Fingerprinter) *transition.Fingerprinter {
 	return f.state.(*transition.Fingerprinter)
 }
 
-// SetExact sets whether fingerprints keep the order among read-only transactions.
-func (f *Fingerprinter) SetExact(exact bool) { f.Exact = exact }
-
 // Of returns the fingerprint of a cluster and its clients. It is valid only with SetAuto(false).
 // States that will behave alike should get the same fingerprint, so Of leaves out:
 //
 //   - the virtual time;
 //   - the numbers of events, messages and transactions, of which it keeps only the order;
-//   - the order among read-only transactions, after TrackReadOnly and unless f.Exact is set;
+//   - the order among read-only transactions, after TrackReadOnly and unless f.KeepsReadOnlyOrder;
 //   - the log of a live node for which mayCrash is false, because only recovery reads a log.
 func (f *Fingerprinter) Of(
 	c *Cluster, clients ClientState, mayCrash func(node string) bool,
@@ -233,7 +228,7 @@ func (f *Fingerprinter) Of(
 		MayCrash: mayCrash, Clients: clientsOf(c).AppendState,
 		Histories: clientsOf(c).History.EachTxn,
 	}
-	if f.Exact {
+	if f.KeepsReadOnlyOrder {
 		s.ReadOnly = nil
 	}
 	return fingerprinterOf(f).Fingerprint(&s)

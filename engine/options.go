@@ -71,11 +71,6 @@ type Options struct {
 	// Otherwise New recovers the stored cluster, and Nodes, Splits, OneRange and Replicas must be
 	// unset or agree with it. Call Cluster.Close to release the directory.
 	Dir string
-	// Provisional makes a cluster that New creates in Dir count as absent until Cluster.Establish.
-	// If the program ends before it has stored its initial data, the next New starts over.
-	//
-	// Deprecated: only conclave serve needs it.
-	Provisional bool
 }
 
 // Settings can be changed while a cluster runs. A zero field selects the default.

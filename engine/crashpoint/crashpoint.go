@@ -43,9 +43,6 @@ type Descriptor struct {
 	// FollowsReply is true if the point means that a participant has sent a reply. A replica holds
 	// back such a point together with the reply, until its entries are committed.
 	FollowsReply bool
-	// IsTracedOnlyIfSet keeps the point out of the trace unless a KILL or a BREAK is set at it. Every
-	// new point needs this, because saved runs record the number of events that TRACE returns.
-	IsTracedOnlyIfSet bool
 
 	// Durable says, for HELP, what is durable at the point.
 	Durable string

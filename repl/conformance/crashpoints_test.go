@@ -127,34 +127,6 @@ func checkVariants(t *testing.T, p *crashpoint.Descriptor) {
 	}
 }
 
-func TestNewCrashPointsKeepTheTraceOfSavedRuns(t *testing.T) {
-	// Saved runs count the events of these points, so this number must never change.
-	const numAlwaysTraced = 41
-	count := 0
-	for _, p := range crashpoint.All() {
-		if !p.IsTracedOnlyIfSet {
-			count++
-		}
-	}
-	if count != numAlwaysTraced {
-		t.Errorf("set IsTracedOnlyIfSet in each new row of %s, and in no other", crashPointTable)
-	}
-}
-
-func TestCrashPointIsTracedOnlyIfSet(t *testing.T) {
-	p := crashpoint.VotesIn.Describe()
-	p.IsTracedOnlyIfSet = true
-	defer func() { p.IsTracedOnlyIfSet = false }()
-	for fault, want := range map[string]bool{
-		"": false, "KILL n1 AT acks.in": false, "KILL n1 AT votes.in": true, "BREAK votes.in": true,
-	} {
-		trace := scenario{script: transfer}.run(t, fault).sess.Cluster().Trace(0)
-		if got := slices.ContainsFunc(trace, func(e engine.TraceView) bool { return e.Event == p.Name }); got != want {
-			t.Errorf("after %q, the trace has the point: %v", fault, got)
-		}
-	}
-}
-
 // TestHelpListsTheCrashPointsThatAreSkipped checks the two lists below the table of HELP POINTS.
 func TestHelpListsTheCrashPointsThatAreSkipped(t *testing.T) {
 	const files = "helpPoints in repl/lang/help_pages.go, and docs/reference/statements.md"

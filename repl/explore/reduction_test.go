@@ -39,7 +39,7 @@ func terminalStates(
 	set = map[string]int{}
 	neverCrashes := func(string) bool { return false }
 	var hasher engine.Fingerprinter
-	hasher.SetExact(true)
+	hasher.KeepsReadOnlyOrder = true
 	s.onTerminal = func(run *runner, e terminal) {
 		var results []string
 		var txns []uint64

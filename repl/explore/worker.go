@@ -52,7 +52,7 @@ type successor struct {
 
 func (s *search) newWorker() *worker {
 	w := &worker{search: s, runner: s.replay(nil), savepoints: []savepoint{{state: -1}}}
-	w.fingerprints.SetExact(s.exact)
+	w.fingerprints.KeepsReadOnlyOrder = s.exact
 	w.runner.disableJournal()
 	w.tape = rewind.New(w.runner, w.runner.program, w.runner.stepInfo)
 	return w

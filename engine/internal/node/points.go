@@ -31,12 +31,6 @@ func (ps *points) isActive() bool {
 // mayPause reports whether reaching a crash point can pause the event.
 func (ps *points) mayPause() bool { return len(ps.breakpoints) > 0 || ps.hasStops }
 
-// isSetAt reports whether a crash or a breakpoint is set at p, on any node.
-func (ps *points) isSetAt(p crashpoint.ID) bool {
-	return slices.ContainsFunc(ps.armed, func(a ArmedCrashPoint) bool { return a.Point == p }) ||
-		slices.ContainsFunc(ps.breakpoints, func(b Breakpoint) bool { return b.Point == p })
-}
-
 // applyTrace applies a Trace effect. It is the only place where a crash point takes effect: the
 // point is traced, and then an armed crash point crashes the node or a breakpoint pauses the
 // cluster.

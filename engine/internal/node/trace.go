@@ -48,7 +48,7 @@ func (n *Node) traceHeader(what effect.What, txn base.TxnID) trace.Header {
 // tracePoint records that the node has reached a crash point.
 func (n *Node) tracePoint(at crashpoint.ID, txn base.TxnID) {
 	r := n.world.Recorder
-	if r == nil || (at.Describe().IsTracedOnlyIfSet && !n.world.points.isSetAt(at)) {
+	if r == nil {
 		return
 	}
 	if at == crashpoint.PrepareSend {
