@@ -10,7 +10,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/style"
 	"conclave/util/testutil/testsize"
 )
@@ -24,7 +23,7 @@ func (s *harness) decidingMarkFaults(screen string) (faults []string) {
 	c, scene := s.m.driver.Sessions().Cluster(), s.m.displayedScene()
 	rows, _ := sequenceRows(screen)
 	isInDiagram := strings.Contains(strings.Join(rows, ""), "◆")
-	account := detail.FactsOf(&scene.Step).Account
+	account := scene.Step.Facts.Account
 	if account == nil || !strings.Contains(screen, "◆") {
 		return nil
 	}

@@ -9,7 +9,6 @@ import (
 
 	"conclave/engine/view"
 	"conclave/repl/lang"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/player"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
@@ -93,7 +92,7 @@ func (f faultMenu) nodeButtons(n *scene.Node) (g screen.ButtonGroup) {
 	switch n.State {
 	case view.NodeDown:
 		g.Buttons = []screen.Button{f.button("R recover", recoverStatement(n), "Restart "+n.Name)}
-	case detail.Isolated:
+	case scene.Isolated:
 		g.Buttons = []screen.Button{kill, f.button("P heal", "HEAL", "Heal the network")}
 	default:
 		isolate := f.button("P isolate", "PARTITION "+n.Name, "Cut "+n.Name+" off")
@@ -125,7 +124,7 @@ func recoverStatement(n *scene.Node) string { return "RECOVER " + n.Name }
 
 // partitionStatement isolates a node, or heals the network if the node is already isolated.
 func partitionStatement(n *scene.Node) string {
-	return ifElse(n.State == detail.Isolated, "HEAL", "PARTITION "+n.Name)
+	return ifElse(n.State == scene.Isolated, "HEAL", "PARTITION "+n.Name)
 }
 
 // voteStatement makes a node vote no on the commit in flight. If all have voted, it applies to the
@@ -171,7 +170,7 @@ func (f faultMenu) targetNode() int {
 
 // isCoordinating reports whether a node coordinates a transaction that has begun to commit.
 func (f faultMenu) isCoordinating(n scene.Node) bool {
-	return slices.Contains(detail.FactsOf(&f.scene.Step).Coordinators, n.Name)
+	return slices.Contains(f.scene.Step.Facts.Coordinators, n.Name)
 }
 
 // targetMessage returns the index of the selected message, or else of the first one that crosses a

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/player"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
@@ -59,7 +58,7 @@ func TestTargetsOfButtons(t *testing.T) {
 	m.scene.Nodes = []scene.Node{
 		{Name: "n1"}, {Name: "n2"}, {Name: "n3", State: "down"}, {Name: "n4"},
 	}
-	detail.FactsOf(&m.scene.Step).Coordinators = []string{"n2"}
+	m.scene.Step.Facts.Coordinators = []string{"n2"}
 	m.status.Node = "n4"
 	for _, rule := range []string{
 		"the node that has stopped",

@@ -8,8 +8,8 @@ import (
 
 	"conclave/engine"
 	"conclave/repl/lang"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/player"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 )
 
@@ -100,7 +100,7 @@ func (m *model) eventTime() time.Duration {
 		return quadrupleSpeed
 	case s.IsClockRunning:
 		return doubleSpeed
-	case detail.FactsOf(&m.scene.Step).HasUnsettledCommit:
+	case m.scene.Step.Facts.HasUnsettledCommit:
 		// The votes play slower than the decision, because the user may want to interrupt them.
 		return normalSpeed
 	}
@@ -152,7 +152,7 @@ func (t *faultTimeLimit) restartOnFault(stmts []lang.Statement) {
 // have arrived.
 func (m *model) updateFaultTimeLimit() {
 	firstSeqOfJob := m.scene.NewFrom
-	isNewFault := func(e detail.TraceEvent) bool {
+	isNewFault := func(e scene.TraceEvent) bool {
 		return e.Seq >= firstSeqOfJob && (e.Kind == engine.TraceCrash || e.Kind == engine.TraceLost)
 	}
 	switch {

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"conclave/engine/view"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/testutil/testsize"
 )
@@ -76,7 +75,7 @@ func keyScenario(seed uint64) []string {
 func factsOfKeys(s *scene.Scene) string {
 	var b strings.Builder
 	for _, n := range s.Nodes {
-		facts := detail.FactsOf(&s.Step).Nodes[n.Name]
+		facts := s.Step.Facts.Nodes[n.Name]
 		fmt.Fprintln(&b, n.Name, n.Range, n.Changed, n.Roles, n.Locks, facts.Keys, facts.Writes, facts.Reads)
 		for _, k := range n.Keys {
 			fmt.Fprintln(&b, k.Name, k.Versions, k.Intent, k.Changed)

@@ -69,7 +69,7 @@ func (m *model) modeWithoutPauses() (mode scene.Mode, ok bool) {
 	switch {
 	case !m.world.skipsPauses || !hasEnded:
 		return s.Mode, false
-	case s.Mode == scene.Failed || s.OffScript || m.load != nil:
+	case s.Mode == scene.ScriptFailed || s.OffScript || m.load != nil:
 		return s.Mode, false
 	case m.playback.state == scriptPlaying:
 		return scene.Playing, true

@@ -6,8 +6,6 @@ import (
 	"time"
 
 	tea "github.com/charmbracelet/bubbletea"
-
-	"conclave/tui/internal/detail"
 )
 
 // playback is the state of the automatic stepping of a script or a line. The wait for each event is
@@ -86,7 +84,7 @@ func (m *model) updatePlayState() {
 	// Only the prompt plays lines.
 	lineHasSteps := m.prompt.isInUse && d.Player().InFlight()
 	isAtPauseStatement := d.Waits()
-	errorLine := detail.FactsOf(&m.scene.Step).ErrorLine
+	errorLine := m.scene.Step.Facts.ErrorLine
 	isRunning := p.state == scriptPlaying || p.state == runningToEnd
 	p.isPausedByError = errorLine > 0 && isRunning && !m.playsWithoutPauses()
 	switch {

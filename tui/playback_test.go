@@ -12,7 +12,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/drive"
 	"conclave/tui/internal/player"
 	"conclave/tui/internal/scene"
@@ -254,7 +253,7 @@ func TestTimeOfAnEventOfALine(t *testing.T) {
 	} {
 		s := newHarness(t, "", 80, 24)
 		s.m.scene.Now = 10 * time.Second
-		detail.FactsOf(&s.m.scene.Step).HasUnsettledCommit = c.isUnsettled
+		s.m.scene.Step.Facts.HasUnsettledCommit = c.isUnsettled
 		s.m.status = c.status
 		s.m.playback.speed = 2
 		// The last message of a round is no slower than the first.
@@ -271,7 +270,7 @@ func TestFactsThatSetThePace(t *testing.T) {
 	s := newHarness(t, "", 80, 24).enter("BEGIN ON n2; PUT bob 1; PUT zoe 2")
 	var seen []string
 	note := func() {
-		facts := detail.FactsOf(&s.m.scene.Step)
+		facts := &s.m.scene.Step.Facts
 		seen = append(seen, fmt.Sprint(facts.Coordinators, facts.HasUnsettledCommit))
 	}
 	note()
@@ -339,27 +338,27 @@ func TestTimeSinceAFault(t *testing.T) {
 	m := newHarness(t, "", 80, 24).pauseAt("PUT zoe 1", 0).m
 	for rule, c := range map[string]struct {
 		hadFault bool
-		event    detail.TraceEvent
+		event    scene.TraceEvent
 		typed    string
 		want     string
 	}{
 		"an armed crash starts it": {
-			false, detail.TraceEvent{Seq: 5, Kind: engine.TraceCrash}, "", "true 0s",
+			false, scene.TraceEvent{Seq: 5, Kind: engine.TraceCrash}, "", "true 0s",
 		},
 		"a lost message starts it": {
-			false, detail.TraceEvent{Seq: 6, Kind: engine.TraceLost}, "", "true 0s",
+			false, scene.TraceEvent{Seq: 6, Kind: engine.TraceLost}, "", "true 0s",
 		},
 		"an earlier crash does not": {
-			false, detail.TraceEvent{Seq: 4, Kind: engine.TraceCrash}, "GET a", "false 1h0m0s",
+			false, scene.TraceEvent{Seq: 4, Kind: engine.TraceCrash}, "GET a", "false 1h0m0s",
 		},
 		"a further loss adds no time": {
-			true, detail.TraceEvent{Seq: 6, Kind: engine.TraceLost}, "", "true 1h0m0s",
+			true, scene.TraceEvent{Seq: 6, Kind: engine.TraceLost}, "", "true 1h0m0s",
 		},
-		"each typed fault gets its time": {true, detail.TraceEvent{}, "WAL; HEAL; WAL", "true 0s"},
+		"each typed fault gets its time": {true, scene.TraceEvent{}, "WAL; HEAL; WAL", "true 0s"},
 	} {
 		m.faultTimeLimit = faultTimeLimit{isRunning: c.hadFault, elapsed: time.Hour}
 		m.scene.NewFrom = 5
-		m.scene.Step.Trace = []detail.TraceEvent{{Seq: 1}, c.event, {Seq: 7}}
+		m.scene.Step.Trace = []scene.TraceEvent{{Seq: 1}, c.event, {Seq: 7}}
 		m.faultTimeLimit.restartOnFault(parseScript(t, c.typed+"\n").Statements())
 		m.updateFaultTimeLimit()
 		checkRule(t, rule, fmt.Sprint(m.faultTimeLimit.isRunning, m.faultTimeLimit.elapsed), c.want)

@@ -3,8 +3,8 @@ package tui
 import (
 	tea "github.com/charmbracelet/bubbletea"
 
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/drive"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 )
 
@@ -132,7 +132,7 @@ func (c presenterRemote) mustScroll(direction int) bool {
 }
 
 // showsSchedule reports whether the picture is that of a PLAY, which the page keys do not scroll.
-func showsSchedule(step *detail.Step) bool {
+func showsSchedule(step *scene.Step) bool {
 	// A result, or a picture that the user has asked for, replaces the schedule.
 	isReplaced := step.Tables != nil || step.IsRequested
 	return step.Schedule.Steps != nil && !isReplaced

@@ -3,7 +3,6 @@ package tui
 import (
 	"slices"
 
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 )
@@ -126,7 +125,7 @@ func (p *promptLine) lineInFlightMode() mode {
 func (p *promptLine) emptyLineMode() mode {
 	m := p.m
 	hasScript, backHint := m.hasScript(), p.backIntoCommitHint()
-	hasVerdict := m.scene.Step.IsEnding || detail.FactsOf(&m.scene.Step).AnnouncedSaga != ""
+	hasVerdict := m.scene.Step.IsEnding || m.scene.Step.Facts.AnnouncedSaga != ""
 	suggestion, _ := p.suggestion()
 	// A running LOAD cannot go back.
 	canUndo := func() bool { return m.load == nil }
@@ -135,7 +134,7 @@ func (p *promptLine) emptyLineMode() mode {
 	rows := []binding{
 		{keys: "space", when: m.canStartClock, cmd: m.startClock},
 		{keys: "space", when: m.hasScript, do: m.closeCommand, cmd: m.nextStepOrPause,
-			hint: onlyIf(m.scene.Mode != scene.Ended && m.scene.Mode != scene.Failed, "next step")},
+			hint: onlyIf(m.scene.Mode != scene.Ended && m.scene.Mode != scene.ScriptFailed, "next step")},
 		// Any other space was meant to pause a line that has just ended, so it is not text.
 		{keys: "space", do: ignore},
 		// This row only supplies a hint.

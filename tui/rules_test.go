@@ -16,7 +16,6 @@ import (
 
 	"conclave/repl/course/webpage"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 	"conclave/util/testutil/rulefile"
@@ -310,7 +309,7 @@ func (f facts) addStep(s *scene.Scene) {
 	f["step"] = fmt.Sprintln(s.Step.Number, "of", s.Step.Count, textIf(s.OffScript, "off script"))
 	f["next"] = s.Step.Next
 	f["subject"] = fmt.Sprint("T", s.Step.Subject)
-	if a := detail.FactsOf(&s.Step).Account; a != nil {
+	if a := s.Step.Facts.Account; a != nil {
 		f["account"] = fmt.Sprint("T", a.Txn, textIf(s.Step.IsEnding, " ending"))
 	}
 	f["waiting"] = strings.Join(s.Step.Waiting, " | ")
@@ -323,13 +322,13 @@ func (f facts) addStep(s *scene.Scene) {
 	f["down"] = describeEach(s.Nodes, func(n scene.Node) string {
 		return textIf(n.State == "down", n.Name)
 	})
-	f["timers"] = describeEach(s.Step.Timers, func(t detail.Timer) string {
+	f["timers"] = describeEach(s.Step.Timers, func(t scene.Timer) string {
 		return fmt.Sprintln(t.Node, t.Label, t.Started, t.Deadline)
 	})
-	f["marks"] = describeEach(s.Step.Marks, func(m detail.Mark) string {
+	f["marks"] = describeEach(s.Step.Marks, func(m scene.Mark) string {
 		return m.Node + " " + m.Name
 	})
-	f["results"] = describeEach(s.Step.Results, func(r detail.Result) string {
+	f["results"] = describeEach(s.Step.Results, func(r scene.Result) string {
 		return fmt.Sprintln(textIf(r.IsNew, "▸"), r.Txn, r.Statement, "→", r.Answer,
 			toneNames[r.Tone], r.Detail)
 	})
@@ -353,7 +352,7 @@ func (f facts) addPictures(s *scene.Scene) {
 	f["messages"] = describeEach(s.Network.Messages, message)
 	f["finished"] = describeEach(s.Network.Last, message)
 	f["links"] = strings.Join(s.Network.Faults, " | ")
-	f["schedule"] = describeEach(s.Step.Schedule.Steps, func(step detail.ScheduleStep) string {
+	f["schedule"] = describeEach(s.Step.Schedule.Steps, func(step scene.ScheduleStep) string {
 		return fmt.Sprintln(textIf(step.IsCurrent, "▸"), step.Text, step.Result)
 	})
 	f["order"] = s.Step.Schedule.Order + " | " + s.Step.Schedule.Values
@@ -381,12 +380,12 @@ func (f facts) addPictures(s *scene.Scene) {
 					step.Node, step.State)
 			})
 	}
-	f["graph"] = describeEach(s.WaitFor, func(w detail.WaitEdge) string {
+	f["graph"] = describeEach(s.WaitFor, func(w scene.WaitEdge) string {
 		return fmt.Sprintf("%s→%s %s(%s) %s %s",
 			w.From.Name, w.To.Name, w.Mode, w.Key, w.Node, textIf(w.IsOver, "over"))
 	})
 	if g := s.Step.WaitGraph; g != nil {
-		f["boxes"] = describeEach(g.Txns, func(n detail.WaitNode) string {
+		f["boxes"] = describeEach(g.Txns, func(n scene.WaitNode) string {
 			return fmt.Sprintln(n.Name, n.Label, n.Attempt, n.Fate)
 		})
 		f["cycle"] = fmt.Sprint(g.CycleLen)
@@ -394,7 +393,7 @@ func (f facts) addPictures(s *scene.Scene) {
 	}
 }
 
-func (f facts) addCard(n scene.Node, card detail.Card) {
+func (f facts) addCard(n scene.Node, card scene.Card) {
 	f[n.Name] = fmt.Sprintln(card.Phase.Role, card.Phase.State,
 		textIf(card.Phase.Role == "", card.Service))
 	f[n.Name+".title"] = n.Range

@@ -15,7 +15,6 @@ import (
 	"conclave/repl/session"
 	"conclave/repl/session/live"
 	"conclave/repl/terminal"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/drive"
 	_ "conclave/tui/internal/quiet" // must be initialised before Bubble Tea
 	"conclave/tui/internal/style"
@@ -150,7 +149,7 @@ func Run(w *World) (*session.Failure, error) {
 	report := w.Sessions.Tooling().ScriptReport()
 	w.replayReport = report.DescribeReplay(!m.driver.Ended())
 	w.passedErrors = report.PassedErrors()
-	w.stopAdvice = detail.FactsOf(&m.scene.Step).StopAdvice
+	w.stopAdvice = m.scene.Step.Facts.StopAdvice
 	if w.launch != nil {
 		w.launch.noteQuit(m)
 	}

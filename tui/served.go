@@ -13,7 +13,6 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/repl/session/live"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/drive"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
@@ -240,11 +239,11 @@ func (s *servedModel) View() string {
 		}
 	}
 	shown.Sessions = s.connectionRows(shown.Sessions)
-	s.applyAliases(shown.Sessions, detail.FactsOf(&shown.Step).SessionStatus)
+	s.applyAliases(shown.Sessions, shown.Step.Facts.SessionStatus)
 	if s.hasNewTerminal {
 		// The results of the dashboard's own statements would hide the rows of the connections.
 		shown.Step.Results = nil
-		detail.FactsOf(&shown.Step).ResultStatus = nil
+		shown.Step.Facts.ResultStatus = nil
 	}
 	s.dash.uiState.NumTerminals = s.numTerminals()
 	s.dash.uiState.Banner = ""
@@ -306,7 +305,7 @@ func (s *servedModel) connectionRows(sessions []scene.Session) (rows []scene.Ses
 
 // applyAliases renames the results of connectionRows whose session has an alias. statuses is by name, so it
 // gains an entry for each of those.
-func (s *servedModel) applyAliases(rows []scene.Session, statuses map[string]detail.Status) {
+func (s *servedModel) applyAliases(rows []scene.Session, statuses map[string]scene.Status) {
 	for i, row := range rows {
 		if alias := live.Alias(s.connections[row.Ago]); alias != "" {
 			rows[i].Name = alias

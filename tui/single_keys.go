@@ -132,7 +132,7 @@ func (k *singleKeys) situation() situation {
 		return whileScriptPaused
 	case m.hasLessonToReplay():
 		return beforeLesson
-	case m.scene.Mode == scene.Failed:
+	case m.scene.Mode == scene.ScriptFailed:
 		return afterFailure
 	case m.driver.Ended() && m.driver.Electing():
 		return duringFinalElection

@@ -9,7 +9,6 @@ import (
 	"conclave/engine/view"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 )
@@ -117,7 +116,7 @@ func (p *promptLine) suggestion() (line, purpose string) {
 	if p.followsRefusal {
 		return "", ""
 	}
-	if fix := detail.FactsOf(&p.m.scene.Step).Fix; fix != "" {
+	if fix := p.m.scene.Step.Facts.Fix; fix != "" {
 		return fix, ""
 	}
 	return p.guidedStatement()
@@ -130,7 +129,7 @@ func (p *promptLine) guidedStatement() (statement, purpose string) {
 	m, nodes := p.m, p.m.scene.Nodes
 	menu := m.faultMenu()
 	isInCommit := m.playback.state == linePaused && slices.ContainsFunc(nodes, menu.isCoordinating)
-	facts := detail.FactsOf(&m.scene.Step).Nodes
+	facts := m.scene.Step.Facts.Nodes
 	if i := menu.targetNode(); isInCommit && i >= 0 {
 		return menu.suggestFault(nodes[i], facts[nodes[i].Name].Restart)
 	}

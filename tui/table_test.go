@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/util/testutil/testsize"
 )
 
@@ -14,7 +14,7 @@ import (
 type tablePlace struct {
 	rows   map[string]int // of each part; those of the notes, which come and go, count as the log's
 	widths string
-	layout detail.Layout
+	layout scene.Layout
 }
 
 // tablePlaces holds, by the size of the screen, where the table was last seen.
@@ -27,7 +27,7 @@ func (places tablePlaces) check(s *harness, where string) {
 	for _, size := range append([][2]int{{60, 24}, {80, 24}}, truthSizes[1:]...) {
 		before, isKnown := places[size]
 		// Each size has its own previous frame.
-		layout := detail.FactsOf(&s.m.scene.Step).Layout
+		layout := s.m.scene.Step.Facts.Layout
 		*layout = before.layout
 		s.m.w, s.m.h = size[0], size[1]
 		s.m.keepLayout()

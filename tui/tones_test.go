@@ -11,7 +11,7 @@ import (
 	"conclave/explain/sequence"
 	"conclave/repl/course/lesson"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/util/draw/cells"
 	"conclave/util/testutil/testsize"
 )
@@ -95,13 +95,13 @@ func checkTones(t *testing.T, variant int, play func(observe func(*harness))) {
 	play(func(s *harness) {
 		step := len(want)
 		want = append(want, s.uncolouredOutput())
-		restore := permuteTones(variant+step, s.m.scene, detail.FactsOf(&s.m.scene.Step))
+		restore := permuteTones(variant+step, s.m.scene, &s.m.scene.Step.Facts)
 		defer restore()
 		compare("the scene", step, s.uncolouredOutput())
 	})
 
 	restore := permuteTones(variant, &sequence.Tones, &rafttable.RoleTones,
-		&detail.StatusTones, &detail.StateTones, &detail.CoordinatorTones)
+		&scene.StatusTones, &scene.StateTones, &scene.CoordinatorTones)
 	defer restore()
 	step := 0
 	play(func(s *harness) {

@@ -16,7 +16,6 @@ import (
 	"conclave/explain/why"
 	"conclave/repl/course/lesson"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
 	"conclave/util/testutil/testsize"
 )
 
@@ -181,7 +180,7 @@ func (s *harness) checkPictures(where string) {
 		}
 	}
 	source := &scene.Step
-	account := detail.FactsOf(source).Account
+	account := source.Facts.Account
 	shown := newTruth(trace, scene.Step.Focus.Txns, scene.Step.From)
 	subject := s.subjectModel()
 	s.numPictureChecks++

@@ -10,7 +10,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/util/testutil/testsize"
 	"conclave/util/text/phrase"
 )
@@ -329,14 +329,14 @@ func TestRandomGraphsAreDrawnTruly(t *testing.T) {
 	s := newHarness(t, "", 120, 40)
 	for seed := range testsize.PickExhaustive(30, 2000) {
 		r := rand.New(rand.NewPCG(uint64(seed), 91))
-		g := &detail.WaitGraph{Omitted: r.IntN(3)}
+		g := &scene.WaitGraph{Omitted: r.IntN(3)}
 		for _, id := range r.Perm(3 + r.IntN(4)) {
 			g.Txns = append(g.Txns,
-				detail.WaitNode{ID: uint64(id + 1), Name: fmt.Sprint("T", id+1)})
+				scene.WaitNode{ID: uint64(id + 1), Name: fmt.Sprint("T", id+1)})
 		}
 		var want []string
 		for i, waiter := range g.Txns {
-			w := detail.WaitEdge{
+			w := scene.WaitEdge{
 				From: waiter,
 				Mode: oneOf(r, "S", "X", "X"),
 				Key:  "A",

@@ -6,7 +6,6 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"conclave/repl/lang"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/drive"
 	"conclave/tui/internal/screen"
 )
@@ -116,7 +115,7 @@ func (m *model) selectTxn(direction int) {
 func (m *model) explain() tea.Cmd {
 	step := &m.scene.Step
 	focus := m.ui.Focus
-	account := detail.FactsOf(step).Account
+	account := step.Facts.Account
 	// An overlay would cover the answer.
 	m.overlays.close()
 	hasAccountSteps := account != nil && len(account.Steps) > 0
@@ -124,7 +123,7 @@ func (m *model) explain() tea.Cmd {
 	hasTxnEnded := step.IsEnding || step.IsVictim
 	hasWaitingSession := step.Waiting != nil
 	isAboutWait := focus.Panel == screen.Sessions || (hasWaitingSession && !hasTxnEnded)
-	saga := detail.FactsOf(step).AnnouncedSaga
+	saga := step.Facts.AnnouncedSaga
 	isAboutSaga := saga != "" && !m.uiState.ShowsSteps
 	if hasAccountSteps && !isAboutWait && !isAboutSaga {
 		m.uiState.ShowsSteps = !m.uiState.ShowsSteps

@@ -13,7 +13,6 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/drive"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
@@ -48,7 +47,7 @@ func (p *pageModel) panelView(s *scene.Scene) webpage.View {
 	if p.welcome == nil || hasSelection {
 		view.Buttons = p.panelButtons()
 	}
-	account := detail.FactsOf(&s.Step).Account
+	account := s.Step.Facts.Account
 	switch {
 	case p.welcome != nil:
 		// Typing leaves the guided transfer for the prompt.
@@ -58,7 +57,7 @@ func (p *pageModel) panelView(s *scene.Scene) webpage.View {
 		// Unlike s.Caption, this caption does not include the question.
 		caption := p.dash.scene.Caption
 		// The account replaces a script's caption that no longer applies.
-		isReplaced := detail.FactsOf(&s.Step).IsCaptionOfAccount
+		isReplaced := s.Step.Facts.IsCaptionOfAccount
 		isUnexplained := len(caption) == 0 && p.dash.scene.OffScript
 		if isReplaced || (account != nil && isUnexplained) {
 			view.Account = webpage.AccountOf(account)
@@ -143,7 +142,7 @@ func sentence(clauses ...string) string {
 // describeResults returns the results of the latest step, its pictures and tables, the waiting
 // sessions, the alarms, the warnings and a note. An Answer is the short form of a result, such as "committed @7".
 func describeResults(s *scene.Scene, note string) (list []string) {
-	facts := detail.FactsOf(&s.Step)
+	facts := &s.Step.Facts
 	for _, r := range s.Step.Results {
 		// Results also has the results of earlier steps.
 		if r.IsNew {
@@ -229,10 +228,10 @@ func describeNodes(s *scene.Scene) (list []string) {
 
 // describeRoles returns sentences about a node's open transactions, and about the outcome of
 // step.Subject, the transaction that the cards follow, if that is no longer open on the node.
-func describeRoles(n *scene.Node, step *detail.Step) (text []string) {
+func describeRoles(n *scene.Node, step *scene.Step) (text []string) {
 	phase := step.Cards[n.Name].Phase
 	// If the node is down, only its log tells the outcome, and describeData covers the log.
-	isNodeDown := phase.Role == detail.OnDisk
+	isNodeDown := phase.Role == scene.OnDisk
 	isInSubject := phase.State != ""
 	needsOutcome := isInSubject && !isNodeDown
 	for _, r := range n.Roles {
@@ -248,7 +247,7 @@ func describeRoles(n *scene.Node, step *detail.Step) (text []string) {
 }
 
 // describeData returns sentences about the keys, the locks and the log of a node.
-func describeData(n *scene.Node, step *detail.Step) (text []string) {
+func describeData(n *scene.Node, step *scene.Step) (text []string) {
 	valueOf := func(value string, isDeleted bool) string {
 		return ifElse(isDeleted, "deleted", value)
 	}

@@ -14,7 +14,6 @@ import (
 	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 )
 
@@ -265,10 +264,10 @@ func TestRunIsUnchangedWhilePageReadsIt(t *testing.T) {
 }
 
 func TestSentencesAboutANode(t *testing.T) {
-	committed := detail.Phase{Role: "participant", State: "COMMITTED"}
+	committed := scene.Phase{Role: "participant", State: "COMMITTED"}
 	for _, c := range []struct {
 		node  scene.Node
-		phase detail.Phase
+		phase scene.Phase
 		want  string
 	}{
 		{
@@ -303,7 +302,7 @@ func TestSentencesAboutANode(t *testing.T) {
 		},
 		{
 			node:  scene.Node{Log: []scene.Record{{Synced: true}, {Type: "START", Lost: true}}},
-			phase: detail.Phase{Role: detail.OnDisk, State: "PREPARED"},
+			phase: scene.Phase{Role: scene.OnDisk, State: "PREPARED"},
 			want:  "Its last log record is START, lost in the crash.",
 		},
 		{
@@ -341,10 +340,10 @@ func TestSentencesAboutANode(t *testing.T) {
 					},
 				},
 			},
-			Step: detail.Step{
+			Step: scene.Step{
 				Subject:  2,
 				TxnNames: map[uint64]string{1: "ann", 2: "bea", 3: "cy"},
-				Cards:    map[string]detail.Card{"n2": {Phase: c.phase}},
+				Cards:    map[string]scene.Card{"n2": {Phase: c.phase}},
 			},
 		}
 		checkRule(t, "the paragraphs", describeNodes(s),
@@ -354,7 +353,7 @@ func TestSentencesAboutANode(t *testing.T) {
 
 func TestSentencesAboutAStep(t *testing.T) {
 	s := &scene.Scene{
-		Step: detail.Step{Waiting: []string{"c", "a"}, Results: []detail.Result{
+		Step: scene.Step{Waiting: []string{"c", "a"}, Results: []scene.Result{
 			{Session: "a", Statement: "BEGIN"},
 			{
 				Session:   "b",

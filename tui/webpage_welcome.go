@@ -12,7 +12,6 @@ import (
 	"conclave/explain/why"
 	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/drive"
 	"conclave/tui/internal/player"
 	"conclave/tui/internal/scene"
@@ -153,7 +152,7 @@ func (w *welcome) choose(action webpage.Action) tea.Cmd {
 }
 
 // txnAccount returns the account of the transfer, or nil before it has begun.
-func (w *welcome) txnAccount() *why.Account { return detail.FactsOf(&w.m.scene.Step).Account }
+func (w *welcome) txnAccount() *why.Account { return w.m.scene.Step.Facts.Account }
 
 // isUndisturbed reports whether the transfer is undecided, and has met no fault.
 func (w *welcome) isUndisturbed() bool {

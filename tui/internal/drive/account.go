@@ -9,7 +9,6 @@ import (
 	"conclave/explain/txntrace"
 	"conclave/explain/why"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 )
 
@@ -105,7 +104,7 @@ func (b *sceneBuilder) isOutdatedByFault(txn uint64) bool {
 
 func (b *sceneBuilder) splitAlarm(txn uint64) scene.Alarm {
 	return scene.Alarm{
-		Words:     detail.PartialCommit + ": " + b.account(txn).Summary,
+		Words:     scene.PartialCommit + ": " + b.account(txn).Summary,
 		Tone:      diagram.Bad,
 		AccountOf: txn,
 	}
@@ -131,10 +130,10 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 		// AccountOf is 0, whose account is empty, unless the alarm is an announcement.
 		announced := b.account(s.Alarms[0].AccountOf)
 		isCompletedMove := slices.Contains(b.completedMoves(), s.Alarms[0])
-		detail.FactsOf(&s.Step).IsSuccessAnnounced = isCompletedMove ||
-			(detail.HasCommittedEverywhere(announced) && b.incompleteCommit(announced) == "")
+		s.Step.Facts.IsSuccessAnnounced = isCompletedMove ||
+			(scene.HasCommittedEverywhere(announced) && b.incompleteCommit(announced) == "")
 		if v := b.driver.sagaWithVerdict(); v != nil && s.Alarms[0] == b.driver.sagaVerdict(v) {
-			detail.FactsOf(&s.Step).AnnouncedSaga = v.Name
+			s.Step.Facts.AnnouncedSaga = v.Name
 		}
 	}
 	if b.subject.ID == 0 || b.driver.showsLoad() {
@@ -145,8 +144,8 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 		return
 	}
 	a := b.account(b.explainedTxn())
-	detail.FactsOf(&s.Step).Account = a
-	detail.FactsOf(&s.Step).LacksWrite = b.incompleteCommit(a) != ""
+	s.Step.Facts.Account = a
+	s.Step.Facts.LacksWrite = b.incompleteCommit(a) != ""
 	isExplained := func(v *engine.TraceView) bool { return v.Txn == a.Txn }
 	s.Step.IsVictim = slices.ContainsFunc(b.victims, isExplained)
 	b.addAccountNotes(&s.Step, a.Txn)
@@ -160,7 +159,7 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 	s.Step.IsEnding = alarm != nil && hasRunToEnd && isUncaptionedFocus
 	s.Step.Diagram = b.diagram(a.Txn)
 	if s.Step.Diagram != nil {
-		detail.FactsOf(&s.Step).DecidingLSN = sequence.OfDiagram(s.Step.Diagram).DecidingRecord(a)
+		s.Step.Facts.DecidingLSN = sequence.OfDiagram(s.Step.Diagram).DecidingRecord(a)
 	}
 	if !b.accountReplacesCaption {
 		return
@@ -170,7 +169,7 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 		return
 	}
 	s.Caption = []string{a.Summary}
-	detail.FactsOf(&s.Step).IsCaptionOfAccount = true
+	s.Step.Facts.IsCaptionOfAccount = true
 	// The protocol's rule explains the ending, so it is shown only once the statement has ended.
 	if a.Rule != "" && b.driver.active == nil {
 		s.Caption = append(s.Caption, a.Rule)
@@ -184,9 +183,9 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 }
 
 var endingNames = map[txntrace.State]string{
-	txntrace.Unknown:   detail.StateUnknown,
+	txntrace.Unknown:   scene.StateUnknown,
 	txntrace.InDoubt:   "IN DOUBT",
-	txntrace.Committed: detail.StateCommitted,
-	txntrace.Aborted:   detail.StateAborted,
-	txntrace.Split:     detail.PartialCommit,
+	txntrace.Committed: scene.StateCommitted,
+	txntrace.Aborted:   scene.StateAborted,
+	txntrace.Split:     scene.PartialCommit,
 }

@@ -14,7 +14,6 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
 )
@@ -46,7 +45,7 @@ func (b *sceneBuilder) subjectAnnouncement() (scene.Alarm, announcementRank) {
 		return alarm, rankNotShown
 	case s.state == txntrace.Split, !isFromEarlierStep && b.incompleteCommit(b.account(s.ID)) != "":
 		return alarm, rankFirst
-	case isFromEarlierStep || detail.IsRoutine(b.account(s.ID)):
+	case isFromEarlierStep || scene.IsRoutine(b.account(s.ID)):
 		// A routine ending is a commit without a fault.
 		return alarm, rankOnlyIfAlone
 	case b.hasCaption():
@@ -150,7 +149,7 @@ func (b *sceneBuilder) addFaultAlarms(list *alarmList, hasOthers bool) {
 	if len(b.partitions) > 0 {
 		parts := make([]string, len(b.partitions))
 		for i, g := range b.partitions {
-			parts[i] = detail.SideName(i) + " is " + strings.Join(g, ", ")
+			parts[i] = scene.SideName(i) + " is " + strings.Join(g, ", ")
 		}
 		list.add(diagram.Doubt, "network partition: %s", strings.Join(parts, "; "))
 	}

@@ -7,7 +7,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 )
 
@@ -35,10 +34,10 @@ func (b *sceneBuilder) addSource(s *scene.Scene) {
 		nextSeq:   b.driver.nextSeq(),
 		lastTS:    b.c.LastTS(),
 	}
-	detail.FactsOf(&s.Step).Source = func() any { return source }
+	s.Step.Facts.Source = func() any { return source }
 }
 
-func sourceOf(s *scene.Scene) *sceneSource { return detail.FactsOf(&s.Step).Source().(*sceneSource) }
+func sourceOf(s *scene.Scene) *sceneSource { return s.Step.Facts.Source().(*sceneSource) }
 
 // cardState is a node's card in one scene, with the summary that it was built from.
 type cardState struct {
@@ -140,7 +139,7 @@ func (d *cardDiff) hasRoleChanged(role scene.Role) bool {
 	if isListed {
 		return true
 	}
-	isCoordinator := role.Part == detail.Coordinator
+	isCoordinator := role.Part == scene.Coordinator
 	inMemory, wasInMemory := d.now.rolesIn(role.Txn, isCoordinator), d.old.rolesIn(role.Txn, isCoordinator)
 	if inMemory != nil || wasInMemory != nil {
 		return !reflect.DeepEqual(inMemory, wasInMemory)

@@ -10,7 +10,6 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/recordtext"
 	"conclave/explain/txntrace"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
 )
@@ -19,8 +18,8 @@ import (
 // unsettled, which slows playback down, until its coordinator has decided to commit, and while a
 // participant is in doubt.
 func (b *sceneBuilder) addCardDetails(s *scene.Scene) {
-	facts := detail.FactsOf(&s.Step)
-	facts.Nodes = map[string]detail.NodeFacts{}
+	facts := &s.Step.Facts
+	facts.Nodes = map[string]scene.NodeFacts{}
 	// Voting has begun once the subject has sent a PREPARE, or is about to; the loop checks the
 	// latter.
 	facts.HasVotingBegun = b.subject.HasAskedForVotes()
@@ -30,7 +29,7 @@ func (b *sceneBuilder) addCardDetails(s *scene.Scene) {
 		facts.AnchorRange = anchor.Range
 	}
 	facts.IsCurrent = b.currentTxns()
-	s.Step.Cards = map[string]detail.Card{}
+	s.Step.Cards = map[string]scene.Card{}
 	for i := range b.summaries {
 		summary := &b.summaries[i]
 		holds := func(key string) bool {
@@ -63,10 +62,10 @@ func (b *sceneBuilder) addCardDetails(s *scene.Scene) {
 		}
 		facts.Nodes[summary.Node] = node
 
-		c := detail.Card{Checkpoint: summary.checkpoint, Reads: b.reads(summary)}
+		c := scene.Card{Checkpoint: summary.checkpoint, Reads: b.reads(summary)}
 		// A node with both roles shows that of coordinator, which is last.
 		for _, p := range node.Phases {
-			c.Phase = detail.Phase{Role: p.Role, State: p.State, Tone: p.Tone}
+			c.Phase = scene.Phase{Role: p.Role, State: p.State, Tone: p.Tone}
 		}
 		c.WillVoteNo = b.c.Tooling().HasNoVote(summary.Node)
 		c.Reason = b.whySubjectIsUnfinished(summary, c.Phase)
@@ -88,9 +87,9 @@ func (b *sceneBuilder) addCardDetails(s *scene.Scene) {
 // nodeFacts describes a node. holds reports whether it has a key's range, or a replica of it.
 func (b *sceneBuilder) nodeFacts(
 	summary *nodeSummary, holds func(key string) bool,
-) detail.NodeFacts {
+) scene.NodeFacts {
 	s := b.subject
-	facts := detail.NodeFacts{Phases: b.phases(summary), IsCoordinator: s.isCoordinatedBy(summary)}
+	facts := scene.NodeFacts{Phases: b.phases(summary), IsCoordinator: s.isCoordinatedBy(summary)}
 	facts.HasDiskFault = summary.Disk != ""
 	if summary.State == view.NodeDown {
 		facts.Restart = b.c.Tooling().PlanRepair(repair.Need{Coordinator: summary.Node}).Line()
@@ -122,7 +121,7 @@ func (b *sceneBuilder) nodeFacts(
 		}
 		w := view.Write{Key: e.Key(), Value: e.Value(), Deleted: e.Statement() == "DELETE"}
 		isWritten[w.Key] = true
-		facts.Writes = append(facts.Writes, detail.Write{
+		facts.Writes = append(facts.Writes, scene.Write{
 			Key: formatData(w.Key), Value: formatStored(w.Key, w.Value, maxDetailLen),
 			InRecord: b.describeWrite(w, s.ID),
 			IsDelete: w.Deleted, IsLeader: leads(w.Key),
@@ -142,7 +141,7 @@ func (b *sceneBuilder) nodeFacts(
 			facts.Keys = append(facts.Keys, formatData(key))
 		}
 	}
-	facts.Reads = map[string][]detail.Read{}
+	facts.Reads = map[string][]scene.Read{}
 	for key, timestamps := range b.readTimestamps(summary, s.ID, 0) {
 		name, versions := formatData(key), b.c.VersionViews(key)
 		for _, ts := range lastN(slices.Compact(timestamps), b.maxVersions()) {
@@ -156,8 +155,8 @@ func (b *sceneBuilder) nodeFacts(
 }
 
 // recordFacts describes the records of a node's log, by LSN.
-func (b *sceneBuilder) recordFacts(summary *nodeSummary) map[uint64]detail.RecordFacts {
-	facts := map[uint64]detail.RecordFacts{}
+func (b *sceneBuilder) recordFacts(summary *nodeSummary) map[uint64]scene.RecordFacts {
+	facts := map[uint64]scene.RecordFacts{}
 	for i := range summary.Log {
 		r := &summary.Log[i]
 		group := ""
@@ -168,7 +167,7 @@ func (b *sceneBuilder) recordFacts(summary *nodeSummary) map[uint64]detail.Recor
 		if group != "" && r.Type == view.RecordCommit {
 			shortDetail = sanitize(withRaftPosition(r, b.describeRest(r)))
 		}
-		facts[r.LSN] = detail.RecordFacts{
+		facts[r.LSN] = scene.RecordFacts{
 			CommitTS:     r.Payload.CommitTS,
 			Participants: sanitize(b.describeParticipants(&r.Payload)),
 			RaftGroup:    group,
@@ -223,7 +222,7 @@ func sagaKeys(summary *nodeSummary) (keys []string) {
 
 // isLongRow reports whether a value is an SQL row that a record cannot show whole.
 func isLongRow(value string) bool {
-	return recordtext.Shorten(value) != value && detail.IsRow(value)
+	return recordtext.Shorten(value) != value && scene.IsRow(value)
 }
 
 // abridge reduces a write of a long SQL row to the columns that it changes. That needs the key's
@@ -247,7 +246,7 @@ func keepChangedColumns(c *engine.Cluster, w view.Write, txn uint64) view.Write 
 		}
 		previous = v.Value
 	}
-	w.Value = detail.ChangedColumns(w.Value, previous)
+	w.Value = scene.ChangedColumns(w.Value, previous)
 	return w
 }
 
@@ -264,11 +263,11 @@ func lockUsers(summary *nodeSummary) (txns []uint64) {
 }
 
 // waiterModes returns the mode of each request that is queued on a node.
-func (b *sceneBuilder) waiterModes(node string) map[detail.Waiter]string {
-	modes := map[detail.Waiter]string{}
+func (b *sceneBuilder) waiterModes(node string) map[scene.Waiter]string {
+	modes := map[scene.Waiter]string{}
 	for i := range b.lockRequests {
 		if r := &b.lockRequests[i]; r.Node == node {
-			waiter := detail.Waiter{Txn: phrase.Txn(r.Txn), Key: formatData(r.Key)}
+			waiter := scene.Waiter{Txn: phrase.Txn(r.Txn), Key: formatData(r.Key)}
 			modes[waiter] = modeOf(r.Request, r.Shared)
 		}
 	}
@@ -277,9 +276,9 @@ func (b *sceneBuilder) waiterModes(node string) map[detail.Waiter]string {
 
 // reads returns the versions that the transaction in focus has read from a node in this step, for
 // the keys in focus that have several versions and that it has not written.
-func (b *sceneBuilder) reads(summary *nodeSummary) map[string]detail.Read {
+func (b *sceneBuilder) reads(summary *nodeSummary) map[string]scene.Read {
 	txn := b.focus.Txn()
-	reads := map[string]detail.Read{}
+	reads := map[string]scene.Read{}
 	for key, timestamps := range b.readTimestamps(summary, txn, b.driver.stepStart) {
 		versions := b.c.VersionViews(key)
 		if len(versions) <= 1 || versions[len(versions)-1].Txn == txn {
@@ -323,12 +322,12 @@ func (b *sceneBuilder) readTimestamps(
 }
 
 // versionAt returns the newest of a key's versions up to timestamp ts. They are the oldest first.
-func versionAt(versions []engine.VersionView, ts uint64) (read detail.Read, ok bool) {
+func versionAt(versions []engine.VersionView, ts uint64) (read scene.Read, ok bool) {
 	for _, v := range slices.Backward(versions) {
 		if v.CommitTS <= ts {
 			value := formatStored(v.Key, v.Value, maxDetailLen)
-			return detail.Read{Value: value, Deleted: v.Deleted, TS: v.CommitTS}, true
+			return scene.Read{Value: value, Deleted: v.Deleted, TS: v.CommitTS}, true
 		}
 	}
-	return detail.Read{}, false
+	return scene.Read{}, false
 }

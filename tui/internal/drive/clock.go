@@ -12,8 +12,8 @@ import (
 	"conclave/engine/tooling"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/player"
+	"conclave/tui/internal/scene"
 )
 
 // After KILL n1 in a commit, the clock lets n2's timer count down, and plays n2's inquiry. n2 would
@@ -358,11 +358,11 @@ func (w *pendingWork) timerAfterExhausted() (t tooling.Timer, ok bool) {
 
 // shownTimers returns the timers that count down on the cards. In the middle of an event, it
 // returns only Raft's, because the rest of the event may stop the others.
-func (d *Driver) shownTimers() (shown []detail.Timer) {
+func (d *Driver) shownTimers() (shown []scene.Timer) {
 	for _, t := range d.pending.Timers {
 		mayBeStopped := d.pending.IsMidEvent && !isRaftTimer(t)
 		if d.active.isPromptLineOrClock() && d.pending.isFresh(t) && !mayBeStopped {
-			shown = append(shown, detail.Timer{
+			shown = append(shown, scene.Timer{
 				Node: t.Node, Label: strings.TrimSpace(t.Purpose + " " + t.Range), Txn: t.Txn,
 				Started: d.pending.rounds[t.TimerID].started, Deadline: time.Duration(t.Deadline),
 			})

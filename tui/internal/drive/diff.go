@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 )
 
@@ -43,11 +42,11 @@ func (b *sceneBuilder) markChanges(s, before *scene.Scene) {
 // markPhases marks the phases of the subject that are new on a node. If the two scenes have
 // different subjects, their phases cannot be compared, and it marks none.
 func markPhases(s, before *scene.Scene, node string) {
-	phases := detail.FactsOf(&s.Step).Nodes[node].Phases
-	oldPhases := detail.FactsOf(&before.Step).Nodes[node].Phases
+	phases := s.Step.Facts.Nodes[node].Phases
+	oldPhases := before.Step.Facts.Nodes[node].Phases
 	for i := range phases {
 		now := &phases[i]
-		hadPhase := slices.ContainsFunc(oldPhases, func(old detail.RolePhase) bool {
+		hadPhase := slices.ContainsFunc(oldPhases, func(old scene.RolePhase) bool {
 			return old.Role == now.Role && old.State == now.State && old.HasVoted == now.HasVoted
 		})
 		now.Changed = s.Step.Subject == before.Step.Subject && !hadPhase

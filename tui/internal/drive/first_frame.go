@@ -3,7 +3,6 @@ package drive
 import (
 	"slices"
 
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 )
 
@@ -27,7 +26,7 @@ func (b *sceneBuilder) addFirstFrame(s *scene.Scene) {
 	if d.active == nil {
 		return
 	}
-	isCurrent := func(step detail.ScheduleStep) bool { return step.IsCurrent }
+	isCurrent := func(step scene.ScheduleStep) bool { return step.IsCurrent }
 	playing := playingStmt{
 		stmt:         d.active,
 		scheduleStep: slices.IndexFunc(s.Step.Schedule.Steps, isCurrent),
@@ -37,19 +36,19 @@ func (b *sceneBuilder) addFirstFrame(s *scene.Scene) {
 		first := *s
 		d.firstFrame = firstFrame{of: playing, scene: &first}
 	}
-	detail.FactsOf(&s.Step).FirstFrame = d.firstFrame.scene
+	s.Step.Facts.FirstFrame = d.firstFrame.scene
 }
 
 // keptLayout is the layout of the latest scene, which the screen completes before the next action.
 type keptLayout struct {
-	heights *detail.Layout // or nil
-	of      playingStmt    // zero if no statement was playing
+	heights *scene.Layout // or nil
+	of      playingStmt   // zero if no statement was playing
 }
 
 // addLayout gives s its own copy of the previous scene's layout.
 func (b *sceneBuilder) addLayout(s *scene.Scene) {
 	d := b.driver
-	next := keptLayout{heights: new(detail.Layout)}
+	next := keptLayout{heights: new(scene.Layout)}
 	if d.layout.heights != nil {
 		*next.heights = *d.layout.heights
 	}
@@ -60,5 +59,5 @@ func (b *sceneBuilder) addLayout(s *scene.Scene) {
 		next.heights.IncludesForecast = false
 	}
 	d.layout = next
-	detail.FactsOf(&s.Step).Layout = next.heights
+	s.Step.Facts.Layout = next.heights
 }

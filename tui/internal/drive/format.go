@@ -18,7 +18,7 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/util/text/keyfit"
 	"conclave/util/text/kvtext"
 	"conclave/util/text/phrase"
@@ -109,7 +109,7 @@ func Answer(r *session.Result) (text string, tone diagram.Tone) {
 }
 
 // answerOf is like describeResult, but its text is never empty.
-func answerOf(r *session.Result) (text string, status detail.Status) {
+func answerOf(r *session.Result) (text string, status scene.Status) {
 	text, status = describeResult(r)
 	return cmp.Or(text, "ok"), status
 }
@@ -149,60 +149,60 @@ func isIndirect(r *session.Result) bool { return r.By != "" }
 
 // describeResult summarises a result in a few words. It returns "" if the result has nothing to
 // show. A result may match several cases, so the more specific ones come first.
-func describeResult(r *session.Result) (text string, status detail.Status) {
+func describeResult(r *session.Result) (text string, status scene.Status) {
 	summary := r.Told
 	switch {
 	case r.Status == session.Waiting:
-		return formatWait(r.WaitsFor, phrase.Txn), detail.Unresolved
+		return formatWait(r.WaitsFor, phrase.Txn), scene.Unresolved
 	case r.Error != nil && r.Error.Code == errcode.OutcomeUnknown:
-		return r.Error.Label(), detail.Unresolved
+		return r.Error.Label(), scene.Unresolved
 	case r.Error != nil:
-		return r.Error.Label(), detail.Failed
+		return r.Error.Label(), scene.Failed
 	case isPlayResult(r) && r.Value.S == "":
 		// The value of a PLAY lists the schedule's steps in the order in which they ran.
-		return "no step has run", detail.Neutral
+		return "no step has run", scene.Neutral
 	case isPlayResult(r):
-		return sanitizeTo("order "+r.Value.S, maxDetailLen), detail.Neutral
+		return sanitizeTo("order "+r.Value.S, maxDetailLen), scene.Neutral
 	case r.GivenLocks != nil:
-		return describeLocks(r), detail.Neutral
+		return describeLocks(r), scene.Neutral
 	case isScheduleAnalysis(r) && r.Precedence.CycleLen > 0:
 		// Two-phase locking allows no cycle of conflicts.
-		return "conflict-serializable: no; 2pl: no", detail.Neutral
+		return "conflict-serializable: no; 2pl: no", scene.Neutral
 	case isScheduleAnalysis(r):
-		return "conflict-serializable: yes; 2pl: " + r.TwoPhase.Holds, detail.Neutral
+		return "conflict-serializable: yes; 2pl: " + r.TwoPhase.Holds, scene.Neutral
 	case isSQL(r) && r.HasValue:
 		// The value is the number of affected rows, and the summary has the words that follow it.
-		return r.Value.S + " " + summary[0], detail.Neutral
+		return r.Value.S + " " + summary[0], scene.Neutral
 	case isSQL(r) && r.Rows != nil && len(r.Rows.Rows) == 1:
-		return sanitize(kvtext.Requote(r.Selected(1))), detail.Neutral
+		return sanitize(kvtext.Requote(r.Selected(1))), scene.Neutral
 	case r.HasValue && r.Value.Null:
-		return "NIL", detail.Neutral
+		return "NIL", scene.Neutral
 	case r.HasValue:
-		return formatDataTo(r.Value.S, maxTextLen), detail.Neutral
+		return formatDataTo(r.Value.S, maxTextLen), scene.Neutral
 	case r.Pairs != nil:
-		return sanitizeTo(formatPairs(r.Pairs), limitOfPairs(r.Pairs)), detail.Neutral
+		return sanitizeTo(formatPairs(r.Pairs), limitOfPairs(r.Pairs)), scene.Neutral
 	case r.Outcome == view.OutcomeCommitted && r.CommitTS != 0:
 		// A commit without writes has no timestamp.
-		return "committed " + timestamp.Format(r.CommitTS), detail.Succeeded
+		return "committed " + timestamp.Format(r.CommitTS), scene.Succeeded
 	case r.Outcome != "":
 		return cmp.Or(outcomeNames[r.Outcome], r.Outcome), outcomeStatus[r.Outcome]
 	case isCheckResult(r):
 		// A CHECK that finds an anomaly has an error.
-		return "no anomaly", detail.Succeeded
+		return "no anomaly", scene.Succeeded
 	case r.Rows != nil && len(summary) > 0 && isRebalanceOrRemoveNode(r.Stmt):
 		// The summary says more than a row count.
-		return sanitize(summary[0]), detail.Neutral
+		return sanitize(summary[0]), scene.Neutral
 	case r.Load != nil:
-		return "ended", detail.Neutral
+		return "ended", scene.Neutral
 	case r.Rows != nil:
-		return phrase.Count(len(r.Rows.Rows), "row"), detail.Neutral
+		return phrase.Count(len(r.Rows.Rows), "row"), scene.Neutral
 	case r.Auto.CommitTS != 0:
 		// The statement is an autocommit write.
-		return "committed " + timestamp.Format(r.Auto.CommitTS), detail.Succeeded
+		return "committed " + timestamp.Format(r.Auto.CommitTS), scene.Succeeded
 	case r.Begun != nil:
-		return sanitize(r.Txn + " began"), detail.Neutral
+		return sanitize(r.Txn + " began"), scene.Neutral
 	}
-	return "", detail.Neutral
+	return "", scene.Neutral
 }
 
 // isCheckResult reports whether r has the verdict of a CHECK, whose list of anomalies may be empty.
@@ -255,9 +255,9 @@ func answerDetail(r *session.Result) string {
 var outcomeNames = map[string]string{"rolledback": "rolled back", view.OutcomeInDoubt: "in doubt"}
 
 // outcomeStatus has the status of each outcome of a result.
-var outcomeStatus = map[string]detail.Status{
-	view.OutcomeCommitted: detail.Succeeded, view.OutcomeAborted: detail.Failed,
-	view.OutcomeInDoubt: detail.Unresolved, view.OutcomeUnknown: detail.Unresolved,
+var outcomeStatus = map[string]scene.Status{
+	view.OutcomeCommitted: scene.Succeeded, view.OutcomeAborted: scene.Failed,
+	view.OutcomeInDoubt: scene.Unresolved, view.OutcomeUnknown: scene.Unresolved,
 }
 
 // formatPairs lists keys with their values. The text is cut at limitOfPairs later, so it needs no
@@ -357,10 +357,10 @@ func formatStored(key, value string, n int) string {
 // formatValue formats a value for a card in at most n runes. An SQL row quotes its own columns, and
 // so is not quoted again.
 func formatValue(value string, n int) string {
-	if !detail.IsRow(value) {
+	if !scene.IsRow(value) {
 		return formatDataTo(value, n)
 	}
-	return sanitizeTo(kvtext.Requote(detail.FirstColumns(value, n)), n)
+	return sanitizeTo(kvtext.Requote(scene.FirstColumns(value, n)), n)
 }
 
 // shortStatement formats a statement that a message names, in maxTextLen runes. Its long keys are

@@ -10,7 +10,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/testutil/testsize"
 )
@@ -126,7 +125,7 @@ func TestUnloggedPrepareIsNotPrepared(t *testing.T) {
 		"c: STATUS T2",
 	)
 	run.equal("the subject", run.last.Step.Subject, uint64(2))
-	run.equal("the states of T2 on n3", run.statesOn("n3"), []string{detail.StatePreparing})
+	run.equal("the states of T2 on n3", run.statesOn("n3"), []string{scene.StatePreparing})
 }
 
 // A writer has had the anchor on n1 abort an expired lock, but the entry of that abort has no majority.
@@ -143,7 +142,7 @@ func TestUncommittedAbortOfOwnAnchorIsNoDecision(t *testing.T) {
 		"x: ADVANCE 17ms",
 	)
 	run.equal("the subject", run.last.Step.Subject, uint64(1))
-	run.equal("the states of T1 on n1", run.statesOn("n1"), []string{detail.StateAborting, stateDeciding})
+	run.equal("the states of T1 on n1", run.statesOn("n1"), []string{scene.StateAborting, stateDeciding})
 }
 
 // play checks each frame of some lines, which run one after the other.
@@ -156,7 +155,7 @@ func (run *frameRun) play(lines ...string) {
 
 // statesOn returns the states that the card of a node shows for the subject.
 func (run *frameRun) statesOn(node string) []string {
-	return mapped(detail.FactsOf(&run.last.Step).Nodes[node].Phases, func(p detail.RolePhase) string { return p.State })
+	return mapped(run.last.Step.Facts.Nodes[node].Phases, func(p scene.RolePhase) string { return p.State })
 }
 
 func (run *frameRun) isInFlightTo(node string, kinds ...string) bool {
@@ -261,7 +260,7 @@ func (run *frameRun) checkFrame() {
 	for i := range run.last.Nodes {
 		n := &run.last.Nodes[i]
 		log := where(run.records, func(r engine.RecordView) bool { return r.Node == n.Name })
-		for _, phase := range detail.FactsOf(&run.last.Step).Nodes[n.Name].Phases {
+		for _, phase := range run.last.Step.Facts.Nodes[n.Name].Phases {
 			run.checkPhase(n.Name, phase, log)
 		}
 		run.noteDecisions(n)
@@ -283,7 +282,7 @@ func (run *frameRun) checkCache() {
 func describeCard(s *scene.Scene, n scene.Node) string {
 	keys := mapped(n.Keys, func(k scene.Key) string { return fmt.Sprint(k.Name, k.Versions, k.Older, k.Intent) })
 	n.Keys = nil
-	return fmt.Sprint(n, keys, s.Step.Cards[n.Name], detail.FactsOf(&s.Step).Nodes[n.Name])
+	return fmt.Sprint(n, keys, s.Step.Cards[n.Name], s.Step.Facts.Nodes[n.Name])
 }
 
 // noteDecisions records the outcomes that a card shows: in a phase, a role, a record or a version.
@@ -295,7 +294,7 @@ func (run *frameRun) noteDecisions(n *scene.Node) {
 			run.decisions[d] = fmt.Sprintf("%+v on %s, after line %d", item, n.Name, len(run.script))
 		}
 	}
-	for _, phase := range detail.FactsOf(&run.last.Step).Nodes[n.Name].Phases {
+	for _, phase := range run.last.Step.Facts.Nodes[n.Name].Phases {
 		note(run.last.Step.Subject, phase.State, phase)
 	}
 	for _, role := range n.Roles {
@@ -303,7 +302,7 @@ func (run *frameRun) noteDecisions(n *scene.Node) {
 		note(role.Txn, strings.ToUpper(word), role)
 	}
 	for _, r := range n.Log {
-		run.hasOverwritten = run.hasOverwritten || r.Type == detail.OverwrittenEntry
+		run.hasOverwritten = run.hasOverwritten || r.Type == scene.OverwrittenEntry
 		// A card lists a Raft entry by its type, ABORTED too, until a new leader overwrites it.
 		if isEntry := r.Type == "ABORTED" && run.last.Groups != nil; r.Synced && !isEntry {
 			note(r.Txn, r.Type, r)
@@ -348,7 +347,7 @@ func (run *frameRun) checkDecisions() {
 }
 
 // checkPhase compares a node's phase in the subject with the node's log.
-func (run *frameRun) checkPhase(node string, phase detail.RolePhase, log []engine.RecordView) {
+func (run *frameRun) checkPhase(node string, phase scene.RolePhase, log []engine.RecordView) {
 	c, txn := run.d.sess.Cluster(), run.last.Step.Subject
 	isOfTxn := func(r engine.RecordView) bool { return r.Txn == txn && r.Type != view.RecordEnd }
 	log = where(log, isOfTxn)
@@ -365,13 +364,13 @@ func (run *frameRun) checkPhase(node string, phase detail.RolePhase, log []engin
 	})
 	state, agrees := strings.Replace(phase.State, "PREWRITE", "PREPARED", 1), true
 	switch {
-	case phase.Role == detail.OnDisk:
+	case phase.Role == scene.OnDisk:
 		last := lastOf(where(log, func(r engine.RecordView) bool { return r.Synced }))
 		isEntry := last.Uncommitted && isOneOf(last.Type, "COMMIT", "COMMITTED")
 		agrees = state == cmp.Or(onlyIf(isEntry, "ENTRY"), last.Type, "no record")
 		// An abort without a quorum is an ENTRY too, unless the transaction has aborted anyway.
 		agrees = agrees || (state == "ENTRY" && last.Uncommitted && last.Type == "ABORTED")
-	case phase.Role == detail.Coordinator:
+	case phase.Role == scene.Coordinator:
 		isOwn := func(r engine.RecordView) bool { return r.Range == "" }
 		if own := where(log, isOwn); has(own, "COMMIT") {
 			agrees = (state == "COMMITTED") == has(where(own, isDurable), "COMMIT")
@@ -400,7 +399,7 @@ func (run *frameRun) checkPhase(node string, phase detail.RolePhase, log []engin
 			isLed := slices.ContainsFunc(c.RangeViews(), func(v engine.RangeView) bool {
 				return v.Range == r.Range && v.Node == node
 			})
-			return isLed || phase.Role == detail.Replica
+			return isLed || phase.Role == scene.Replica
 		}
 		agrees = !slices.ContainsFunc(durable, isOfRole)
 	}

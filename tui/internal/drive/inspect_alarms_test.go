@@ -14,7 +14,6 @@ import (
 	"conclave/explain/why"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
 )
@@ -53,9 +52,9 @@ func (in *inspection) checkAccount() {
 	}
 	in.equal("the subject", step.Subject, subject)
 	in.equal("the transaction in focus", in.s.Txn, cmp.Or(in.chosen, step.Focus.Txn()))
-	hasAccount := detail.FactsOf(step).Account != nil
+	hasAccount := step.Facts.Account != nil
 	in.equal("has an account", hasAccount, subject != 0 && in.s.Load == nil)
-	if detail.FactsOf(step).Account == nil {
+	if step.Facts.Account == nil {
 		return
 	}
 	txn := subject
@@ -65,8 +64,8 @@ func (in *inspection) checkAccount() {
 	}
 	account := *in.why(txn).account
 	account.Summary = cmp.Or(in.incompleteCommit(txn), account.Summary)
-	in.equal("the account", detail.FactsOf(step).Account, &account)
-	in.equal("lacks a write", detail.FactsOf(step).LacksWrite, in.incompleteCommit(txn) != "")
+	in.equal("the account", step.Facts.Account, &account)
+	in.equal("lacks a write", step.Facts.LacksWrite, in.incompleteCommit(txn) != "")
 	in.equal("is a victim", step.IsVictim, in.wantBox(txn).Fate != "")
 	if step.Diagram != nil {
 		in.equal("the diagram of the account", step.Diagram.Txn, txn)
@@ -78,7 +77,7 @@ func (in *inspection) checkAccount() {
 	steps := in.why(txn).account.Steps
 	tellsSchedule := slices.ContainsFunc(steps, func(s why.Step) bool { return s.OfOther != nil })
 	for i, s := range steps {
-		var want detail.StepStart
+		var want scene.StepStart
 		// The wait of another transaction may count too.
 		isOwn := func(seq uint64) bool {
 			e := &in.trace[seq-1]
@@ -92,7 +91,7 @@ func (in *inspection) checkAccount() {
 			e := &in.trace[seq-1]
 			shown := in.wantEvent(e)
 			usesStepText := tellsSchedule && (e.Txn != txn || e.EventKind() == engine.TraceReply)
-			want = detail.StepStart{Seq: seq, Time: shown.Time, Node: e.Node, Tone: shown.Tone}
+			want = scene.StepStart{Seq: seq, Time: shown.Time, Node: e.Node, Tone: shown.Tone}
 			want.Words = cmp.Or(
 				onlyIf(e.EventKind() == engine.TraceWait, "waits for "+literal(e.Key())),
 				onlyIf(e.Txn == txn && e.ReplyType() == "aborted", "reports the failure"),
@@ -181,7 +180,7 @@ func (in *inspection) checkAlarms() {
 	subject := in.s.Step.Subject
 	ending, account := in.wantEnding(subject), in.why(subject).account
 	isCurrent := in.isInStep(subject) || in.isPrepared(subject) || account.State == txntrace.InDoubt
-	news := onlyIf(isCurrent && !detail.IsRoutine(account), ending)
+	news := onlyIf(isCurrent && !scene.IsRoutine(account), ending)
 	headline := onlyIf(in.s.Caption == nil, news)
 
 	add(onlyIf(account.State == txntrace.Split || headline.Tone == diagram.Doubt, ending))

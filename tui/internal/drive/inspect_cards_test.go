@@ -14,7 +14,6 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/recordtext"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
 )
@@ -24,7 +23,7 @@ type cardInspection struct {
 	*inspection
 	node        engine.NodeSummary
 	got         scene.Node
-	card        detail.Card
+	card        scene.Card
 	isDown      bool
 	maxVersions int
 }
@@ -86,7 +85,7 @@ func (k *cardInspection) checkTitle() {
 	if isFormerLeader {
 		isNamed = func(r engine.RangeView) bool { return r.Node == k.node.Node }
 	}
-	k.equal("is a former leader", detail.FactsOf(&k.s.Step).Nodes[k.node.Node].IsFormerLeader, isFormerLeader)
+	k.equal("is a former leader", k.s.Step.Facts.Nodes[k.node.Node].IsFormerLeader, isFormerLeader)
 	isItem := func(key string) bool { return isNamed(k.rangeOf(key)) }
 	items := strings.Join(mapped(where(siteKeys, isItem), literal), ", ")
 	ranges := where(k.c.RangeViews(), isNamed)
@@ -126,7 +125,7 @@ func (k *cardInspection) checkState() {
 			return !isOneOf(other, nodes...)
 		})
 		if isOneOf(name, nodes...) && others != nil {
-			side = detail.SideName(i)
+			side = scene.SideName(i)
 			count := onlyIf(len(others) > 4, fmt.Sprint(len(others), " nodes"))
 			unreachable = "cannot reach " + cmp.Or(count, strings.Join(others, ", "))
 		}
@@ -155,7 +154,7 @@ func (k *cardInspection) checkClock() {
 	own := find(clocks, func(c engine.ClockView) bool { return c.Node == k.node.Node })
 	maxOffset, _ := time.ParseDuration(k.d.sess.Setting("max-offset"))
 	isAhead := own.Logical > own.Physical+100*time.Microsecond
-	want := detail.Clock{
+	want := scene.Clock{
 		Shown:    true,
 		Rate:     own.Rate,
 		Physical: own.Physical,
@@ -167,7 +166,7 @@ func (k *cardInspection) checkClock() {
 	if source == engine.Oracle {
 		drifts := func(c engine.ClockView) bool { return c.Rate != 100 }
 		matters := slices.ContainsFunc(clocks, drifts)
-		want = onlyIf(matters, detail.Clock{Shown: true, Rate: own.Rate})
+		want = onlyIf(matters, scene.Clock{Shown: true, Rate: own.Rate})
 	}
 	want.Changed = k.got.Clock.Changed
 	k.equal("the clock", k.got.Clock, want)
@@ -268,7 +267,7 @@ func shownValue(key, value string) string {
 // checkReads follows the read requests of the transaction in focus that the node has answered in
 // this step.
 func (k *cardInspection) checkReads() {
-	want := map[string]detail.Read{}
+	want := map[string]scene.Read{}
 	// requests has the latest request of each range.
 	requests := map[string]*engine.TraceView{}
 	isOwn := func(e *engine.TraceView) bool { return e.Txn == k.s.Txn && e.Node == k.node.Node }
@@ -292,7 +291,7 @@ func (k *cardInspection) checkReads() {
 			}))
 			isWorthMarking := len(versions) > 1 && lastOf(versions).Txn != k.s.Txn
 			if isRequested && isWorthMarking && seen.CommitTS != 0 {
-				want[literal(key)] = detail.Read{
+				want[literal(key)] = scene.Read{
 					Value:   shownValue(key, seen.Value),
 					Deleted: seen.Deleted,
 					TS:      seen.CommitTS,
@@ -316,10 +315,10 @@ func (k *cardInspection) checkLocks() {
 	})
 	k.equal("the locks", withoutMarks(k.got.Locks), want)
 	k.equal("the hidden locks", k.got.LocksHidden, len(k.node.Locks)-len(want))
-	modes := map[detail.Waiter]string{}
+	modes := map[scene.Waiter]string{}
 	isOnNode := func(r engine.WaitView) bool { return r.Node == k.node.Node }
 	for _, r := range where(k.c.Waits(), isOnNode) {
-		waiter := detail.Waiter{Txn: phrase.Txn(r.Txn), Key: literal(r.Key)}
+		waiter := scene.Waiter{Txn: phrase.Txn(r.Txn), Key: literal(r.Key)}
 		modes[waiter] = requestMode(r.Request, r.Shared)
 	}
 	k.equal("the modes of the queued requests", k.card.WaiterModes, modes)

@@ -12,7 +12,6 @@ import (
 	"conclave/engine/view"
 	"conclave/repl/diagnosis"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
 )
@@ -203,7 +202,7 @@ func (in *inspection) checkEvents() {
 	for i := range trace {
 		if e := &trace[i]; i == 0 || e.Seq+1 >= in.s.NewFrom {
 			in.equal("an event", in.s.Events[i], in.wantEvent(e))
-			in.equal("an event for the diagram", in.s.Step.Trace[i], detail.TraceEvent{
+			in.equal("an event for the diagram", in.s.Step.Trace[i], scene.TraceEvent{
 				Seq:     e.Seq,
 				Txn:     e.Txn,
 				Message: e.Message,
@@ -212,7 +211,7 @@ func (in *inspection) checkEvents() {
 				Node:    e.Node,
 				Peer:    e.Peer,
 				Item:    in.wantItem(e),
-				Entry:   detail.RaftEntry{Range: e.Range, Index: e.EntryIndex()},
+				Entry:   scene.RaftEntry{Range: e.Range, Index: e.EntryIndex()},
 			})
 		}
 	}

@@ -16,7 +16,7 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/lang/play"
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/util/draw/timeline"
 	"conclave/util/text/phrase"
 )
@@ -39,11 +39,11 @@ func (in *inspection) victims() []*engine.TraceView {
 	}), 12)
 }
 
-func (in *inspection) wantBox(txn uint64) detail.WaitNode {
+func (in *inspection) wantBox(txn uint64) scene.WaitNode {
 	id, owner := phrase.Txn(txn), in.d.sess.Owner(txn)
 	retries := in.retries[id]
 	attempt := onlyIf(retries > 0, "retry") + onlyIf(retries > 1, fmt.Sprint(" ", retries))
-	box := detail.WaitNode{ID: txn, Name: in.name(txn), Attempt: attempt}
+	box := scene.WaitNode{ID: txn, Name: in.name(txn), Attempt: attempt}
 	if box.Name == id && !isOneOf(strings.ToUpper(owner), "", id) {
 		box.Name, box.Label = owner, id
 	}
@@ -58,8 +58,8 @@ func (in *inspection) wantBox(txn uint64) detail.WaitNode {
 }
 
 // wantEndedWait returns the edge for the last wait of one transaction for another before an abort.
-func (in *inspection) wantEndedWait(from, to uint64, abort *engine.TraceView) detail.WaitEdge {
-	edge := detail.WaitEdge{From: in.wantBox(from), To: in.wantBox(to), IsOver: true}
+func (in *inspection) wantEndedWait(from, to uint64, abort *engine.TraceView) scene.WaitEdge {
+	edge := scene.WaitEdge{From: in.wantBox(from), To: in.wantBox(to), IsOver: true}
 	var isShared, isBlockerKnown bool
 	precedesAbort := func(e *engine.TraceView) bool { return e.Txn == from && e.Seq <= abort.Seq }
 	for _, e := range in.events(0, precedesAbort) {
@@ -83,13 +83,13 @@ func (in *inspection) checkWaitGraph() {
 	requests, victims := in.c.Waits(), in.victims()
 	waiters := mapped(requests, func(r engine.WaitView) uint64 { return r.Txn })
 	hasGraph := len(victims) > 0
-	var edges []detail.WaitEdge
+	var edges []scene.WaitEdge
 	for _, r := range requests {
 		hasGraph = hasGraph || slices.ContainsFunc(r.Holders, func(h view.Holder) bool {
 			return !h.Prepared || isOneOf(h.Txn, waiters...)
 		})
 		for _, blocker := range waitfor.Blockers(&r) {
-			edges = append(edges, detail.WaitEdge{
+			edges = append(edges, scene.WaitEdge{
 				From: in.wantBox(r.Txn),
 				To:   in.wantBox(blocker),
 				Mode: requestMode(r.Request, r.Shared),
@@ -118,7 +118,7 @@ func (in *inspection) checkWaitGraph() {
 		order = slices.Concat(order, []uint64{e.Txn}, path)
 		for i := range path[1:] {
 			ended := in.wantEndedWait(path[i], path[i+1], e)
-			isSameWait := func(w detail.WaitEdge) bool {
+			isSameWait := func(w scene.WaitEdge) bool {
 				return w.From == ended.From && w.To == ended.To && w.Key == ended.Key
 			}
 			if !slices.ContainsFunc(edges, isSameWait) {
@@ -136,11 +136,11 @@ func (in *inspection) checkWaitGraph() {
 	}
 	order = distinct(slices.Concat(cycle, order, others))
 	boxes := mapped(head(order, 24), in.wantBox)
-	edges = where(edges, func(w detail.WaitEdge) bool {
+	edges = where(edges, func(w scene.WaitEdge) bool {
 		return isOneOf(w.From, boxes...) && isOneOf(w.To, boxes...)
 	})
 	in.equal("the waits", in.s.WaitFor, edges)
-	in.equal("the wait-for graph", *got, detail.WaitGraph{
+	in.equal("the wait-for graph", *got, scene.WaitGraph{
 		Txns:     boxes,
 		CycleLen: len(cycle),
 		Omitted:  len(order) - len(boxes),
@@ -149,10 +149,10 @@ func (in *inspection) checkWaitGraph() {
 	})
 }
 
-func (in *inspection) wantRules(boxes []detail.WaitNode) (rules []string) {
+func (in *inspection) wantRules(boxes []scene.WaitNode) (rules []string) {
 	name := func(txn uint64) string {
 		box := in.wantBox(txn)
-		namesakes := where(boxes, func(other detail.WaitNode) bool {
+		namesakes := where(boxes, func(other scene.WaitNode) bool {
 			return other.Name == box.Name && other.Attempt == box.Attempt
 		})
 		return joined(" ", box.Name, box.Attempt, onlyIf(len(namesakes) > 1, "("+box.Label+")"))
@@ -193,7 +193,7 @@ func (in *inspection) shownPlay() play.View {
 func isFault(e *engine.TraceView) bool { return isOneOf(e.Event, "crash", "recover", "lost") }
 
 func (in *inspection) checkSchedule() {
-	var want detail.Schedule
+	var want scene.Schedule
 	v, isAtStop := in.shownPlay(), in.d.isAtScheduleStop()
 	if order := in.order(); order != nil {
 		want.Order = order.Value.S
@@ -201,7 +201,7 @@ func (in *inspection) checkSchedule() {
 	}
 	for i, e := range v.Entries {
 		textbook := onlyIf(e.DiffersFromTextbook(), " (textbook: "+e.Textbook+")")
-		want.Steps = append(want.Steps, detail.ScheduleStep{
+		want.Steps = append(want.Steps, scene.ScheduleStep{
 			Text:      e.String(),
 			State:     e.State,
 			Failure:   e.Failure,

@@ -16,7 +16,6 @@ import (
 	"conclave/explain/recordtext"
 	"conclave/explain/txntrace"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
 )
@@ -244,17 +243,17 @@ func (k *cardInspection) checkPhase() {
 	isInherited := wasNeverReached && isOneOf(v.progress, tooling.Committed, tooling.Aborted)
 	hasProgress := v.progress != tooling.NoProgress && !isInherited
 	hasState := v.asParticipant.Txn != 0 || hasProgress || len(v.RecordsOn(node)) > 0
-	var want detail.Phase
+	var want scene.Phase
 	switch {
 	case !coordinates && !hasState && !v.isAsked:
 	case k.isDown:
-		want = detail.Phase{Role: "on disk:", State: k.wantOnDisk(v)}
+		want = scene.Phase{Role: "on disk:", State: k.wantOnDisk(v)}
 	case coordinates:
-		want = detail.Phase{Role: "coordinator", State: k.wantCoordinatorState(v)}
+		want = scene.Phase{Role: "coordinator", State: k.wantCoordinatorState(v)}
 	default:
 		follows := k.c.Replicas() > 1 && v.asParticipant.Txn == 0 && !v.leads
 		role := cmp.Or(onlyIf(follows, "replica"), "participant")
-		want = detail.Phase{Role: role, State: k.wantParticipantState(v)}
+		want = scene.Phase{Role: role, State: k.wantParticipantState(v)}
 	}
 	switch {
 	case want.Role == "on disk:", want.State == "COMMITTED" && len(v.Records) == 0:
@@ -301,7 +300,7 @@ func (k *cardInspection) checkPhase() {
 // checkFacts checks the phase of a coordinator that is a participant too, and the other facts of
 // the node table.
 func (k *cardInspection) checkFacts(v involvement, coordinates bool) {
-	facts := detail.FactsOf(&k.s.Step).Nodes[k.node.Node]
+	facts := k.s.Step.Facts.Nodes[k.node.Node]
 	k.equal("is the coordinator", facts.IsCoordinator, coordinates)
 	k.equal("has a disk fault", facts.HasDiskFault, k.node.Disk != "")
 	open := where(k.node.Parts, func(p engine.TxnRoleView) bool {

@@ -20,7 +20,6 @@ import (
 	"conclave/repl/lang/play"
 	"conclave/repl/saga"
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/focus"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
@@ -281,7 +280,7 @@ func (in *inspection) checkSaga() {
 	deadline := cmp.Or(onlyIf(v.Expired, "expired at "+v.Deadline.String()),
 		onlyIf(v.isOverdue || (v.Timeout > 0 && v.State == saga.Open), "deadline "+v.Deadline.String()))
 	deadline += onlyIf(v.isExpiryDisabled, ", cannot expire")
-	in.equal("the saga's deadline", detail.FactsOf(&in.s.Step).SagaDeadline, deadline)
+	in.equal("the saga's deadline", in.s.Step.Facts.SagaDeadline, deadline)
 	state := terms.Replace(strings.TrimSuffix(row.Answer, ", "+deadline))
 	want := scene.Saga{Name: v.Name, Owner: v.Owner, State: state, Tone: row.status.Tone()}
 	add := func(key, compensation, state string, tone diagram.Tone) {
@@ -318,7 +317,7 @@ func (in *inspection) checkSaga() {
 }
 
 func (in *inspection) checkResults() {
-	var want []detail.Result
+	var want []scene.Result
 	hasSchedule, order := in.shownPlay().Entries != nil, in.order()
 	for i, r := range in.d.recentResults {
 		isNew := len(in.d.recentResults)-i <= in.d.numStepResults
@@ -331,7 +330,7 @@ func (in *inspection) checkResults() {
 			row := in.wantResult(r, isNew)
 			if r.Error != nil {
 				d := repair.Of(r.Error)
-				detail.SetRepair(&row, d.Instruction())
+				row.Repair = d.Instruction()
 			}
 			if replay := in.wantReplay(r); replay != "" && isNew {
 				row.Answer = replay
@@ -350,7 +349,7 @@ func (in *inspection) checkResults() {
 	}
 	for i := range want {
 		row, txn := &want[i], idOf(want[i].Txn)
-		isLast := !slices.ContainsFunc(want[i+1:], func(later detail.Result) bool {
+		isLast := !slices.ContainsFunc(want[i+1:], func(later scene.Result) bool {
 			return later.Txn == row.Txn
 		})
 		isWounded := isLast && in.unfinished(txn).State == view.TxnFailed &&
@@ -365,9 +364,9 @@ func (in *inspection) checkResults() {
 	in.equal("the results", in.s.Step.Results, want)
 }
 
-func (in *inspection) wantResult(r *session.Result, isNew bool) detail.Result {
+func (in *inspection) wantResult(r *session.Result, isNew bool) scene.Result {
 	r = in.d.withTxnNames(r)
-	row := detail.Result{
+	row := scene.Result{
 		Session:   r.Session,
 		Statement: cut(r.Statement, maxDetailLen),
 		Detail:    answerDetail(r),
@@ -388,7 +387,7 @@ func (in *inspection) wantResult(r *session.Result, isNew bool) detail.Result {
 		isVictim := slices.ContainsFunc(in.deadlocks(), func(e *engine.TraceView) bool {
 			return e.Txn == idOf(r.Txn)
 		})
-		hasReminder := slices.ContainsFunc(detail.FactsOf(&in.s.Step).Warnings, func(warning string) bool {
+		hasReminder := slices.ContainsFunc(in.s.Step.Facts.Warnings, func(warning string) bool {
 			// The advice to retry is outdated once a crash or a wound has aborted the transaction.
 			if txn := idOf(r.Txn); in.unfinished(txn).State == view.TxnFailed {
 				return strings.HasPrefix(warning, in.name(txn)+" is lost")
@@ -425,7 +424,7 @@ func (in *inspection) checkNames() {
 	in.equal("the names in the diagrams", step.Names, mapped(drawn, in.wantBox))
 	named := slices.Concat(
 		[]uint64{step.Subject},
-		mapped(step.Results, func(r detail.Result) uint64 { return idOf(r.Txn) }),
+		mapped(step.Results, func(r scene.Result) uint64 { return idOf(r.Txn) }),
 		mapped(in.s.Sessions, func(s scene.Session) uint64 { return idOf(s.Txn) }),
 	)
 	owned := drawn

@@ -11,8 +11,8 @@ import (
 	"conclave/engine"
 	"conclave/engine/tooling"
 	"conclave/engine/view"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/player"
+	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
 )
 
@@ -20,7 +20,7 @@ import (
 type statusWatch struct {
 	terms  map[string]uint64        // by range, when the clock started
 	timers map[tooling.TimerID]bool // those of the earlier stops
-	shown  []detail.Timer           // at the last stop
+	shown  []scene.Timer            // at the last stop
 }
 
 func newStatusWatch() *statusWatch { return &statusWatch{timers: map[tooling.TimerID]bool{}} }
@@ -172,15 +172,15 @@ func (w *statusWatch) checkTimers(run *randomRun, pending tooling.Pending) {
 	slices.SortStableFunc(pending.Timers, func(a, b tooling.Timer) int {
 		return cmp.Compare(a.Deadline, b.Deadline)
 	})
-	var want []detail.Timer
+	var want []scene.Timer
 	for _, t := range pending.Timers {
-		timer := detail.Timer{
+		timer := scene.Timer{
 			Node:     t.Node,
 			Label:    joined(" ", t.Purpose, t.Range),
 			Txn:      t.Txn,
 			Deadline: time.Duration(t.Deadline),
 		}
-		isSame := func(other detail.Timer) bool {
+		isSame := func(other scene.Timer) bool {
 			other.Started = 0
 			return other == timer
 		}

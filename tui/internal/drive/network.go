@@ -9,7 +9,6 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/sequence"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
 )
@@ -61,9 +60,9 @@ func sendOf(m *engine.MessageView) *engine.TraceView {
 // messageFates has, for each kind of event that ends a message's flight, what became of the
 // message.
 var messageFates = map[engine.TraceKind]string{
-	engine.TraceDeliver: detail.Arrived,
-	engine.TraceRefused: detail.Refused,
-	engine.TraceLost:    detail.Lost,
+	engine.TraceDeliver: scene.Arrived,
+	engine.TraceRefused: scene.Refused,
+	engine.TraceLost:    scene.Lost,
 }
 
 // message describes a message, given its latest event.
@@ -88,21 +87,21 @@ func (b *sceneBuilder) message(v *engine.TraceView) scene.Message {
 		Changed:   v.EventKind() != engine.TraceSend,
 	}
 	// A delivery is an event of the receiver.
-	if m.Fate == detail.Arrived {
+	if m.Fate == scene.Arrived {
 		m.From, m.To = m.To, m.From
 	}
 	// Only a Raft message has such arguments.
 	if v.Raft != "" {
 		m.RPC = protocol.MessageName(v.MessageType()) + " " + v.Raft
 	}
-	if isRaftRejection(v) || m.Fate == detail.Refused || m.Fate == detail.Lost {
+	if isRaftRejection(v) || m.Fate == scene.Refused || m.Fate == scene.Lost {
 		m.Tone = diagram.Bad
 	}
 	if send := b.traceDigest.Sends[m.ID]; send != nil {
 		m.Sent = time.Duration(send.Time)
 		m.Changed = m.Changed || send.Seq >= b.driver.action.firstSeq
 		if isReadIndex(b.trace, b.traceIndex(send.Seq)) {
-			m.RPC = detail.ReadIndexRound
+			m.RPC = scene.ReadIndexRound
 		}
 	}
 	return m

@@ -9,7 +9,6 @@ import (
 	"conclave/explain/timeaxis"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/focus"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/linear"
@@ -39,7 +38,7 @@ func (b *sceneBuilder) addNodeClocks(nodes []scene.Node) {
 	for i, n := range nodes {
 		c := find(clocks, func(c engine.ClockView) bool { return c.Node == n.Name })
 		hasClock := c.Node != ""
-		shown := detail.Clock{Shown: hasClock, Rate: c.Rate}
+		shown := scene.Clock{Shown: hasClock, Rate: c.Rate}
 		if source != engine.Oracle {
 			shown.Physical, shown.Offset, shown.Logical = c.Physical, c.Offset, c.Logical
 		}

@@ -8,7 +8,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
 )
@@ -162,8 +161,8 @@ func (b *sceneBuilder) setState(n *scene.Node, summary *nodeSummary) {
 		n.Tone, n.Reason = diagram.Doubt, "disk is "+summary.Disk
 	}
 	if side, isCutOff := b.partitionSideOf(n.Name); isCutOff {
-		n.State, n.Tone = detail.Isolated, diagram.Doubt
-		n.Reason = detail.SideName(side) + ": " + b.describeUnreachable(side)
+		n.State, n.Tone = scene.Isolated, diagram.Doubt
+		n.Reason = scene.SideName(side) + ": " + b.describeUnreachable(side)
 	}
 }
 
@@ -287,7 +286,7 @@ func (b *sceneBuilder) setTitle(n *scene.Node, summary *nodeSummary) {
 			n.Range, n.Span = n.Range+others, n.Span+others
 		}
 	case siteKeys != nil && summary.Node == "n1":
-		n.Range = detail.Coordinator
+		n.Range = scene.Coordinator
 	case b.c.Replicas() == 1:
 		// With replication, a node that leads no range may have replicas, which its card lists.
 		n.Range = "no range"

@@ -12,7 +12,7 @@ import (
 	"conclave/explain/recordtext"
 	"conclave/explain/txntrace"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 )
 
 // This file chooses the subject, and gives each node's state in it. A state has three sources: the
@@ -109,47 +109,47 @@ const stateDeciding = "DECIDING"
 var coordinatorPhases = map[string]struct {
 	state, name, remark string
 }{
-	view.PhaseActive:              {state: detail.StateActive, name: "open"},
+	view.PhaseActive:              {state: scene.StateActive, name: "open"},
 	view.PhaseValidating:          {state: "VALIDATING"},
-	view.PhaseOnePhase:            {state: detail.StateCommitting},
-	view.PhaseNoProtocol:          {state: detail.StateCommitting, name: "no protocol"},
-	view.PhaseLoggingParticipants: {state: detail.StatePreparing, name: "logs PREPARING"},
+	view.PhaseOnePhase:            {state: scene.StateCommitting},
+	view.PhaseNoProtocol:          {state: scene.StateCommitting, name: "no protocol"},
+	view.PhaseLoggingParticipants: {state: scene.StatePreparing, name: "logs PREPARING"},
 	view.PhasePrecommitting:       {state: "PRECOMMIT"},
-	view.PhaseLoggingPrepare:      {state: detail.StatePreparing, name: "logs PROMISED"},
+	view.PhaseLoggingPrepare:      {state: scene.StatePreparing, name: "logs PROMISED"},
 	view.PhaseAwaitingDecision: {
-		state: detail.StatePrepared, name: "prepared", remark: "a client decides",
+		state: scene.StatePrepared, name: "prepared", remark: "a client decides",
 	},
 	view.PhaseAwaitingAnchor: {name: "awaits decision"},
 	view.PhaseLoggingCommit:  {name: "logs COMMIT"},
-	view.PhaseLoggingAbort:   {state: detail.StateAborting, name: "logs the abort"},
+	view.PhaseLoggingAbort:   {state: scene.StateAborting, name: "logs the abort"},
 	view.PhaseCommitWait:     {state: "COMMIT WAIT"},
-	view.PhaseNotifying:      {state: detail.StateCommitted},
-	view.PhaseNotifyingAbort: {state: detail.StateAborted, name: "aborted"},
-	view.PhaseQuerying:       {state: detail.StateUnknown, name: "outcome unknown"},
+	view.PhaseNotifying:      {state: scene.StateCommitted},
+	view.PhaseNotifyingAbort: {state: scene.StateAborted, name: "aborted"},
+	view.PhaseQuerying:       {state: scene.StateUnknown, name: "outcome unknown"},
 }
 
 // phases returns a node's state in the subject for each of its roles, the participant's first.
-func (b *sceneBuilder) phases(summary *nodeSummary) (phases []detail.RolePhase) {
+func (b *sceneBuilder) phases(summary *nodeSummary) (phases []scene.RolePhase) {
 	s, node := b.subject, summary.Node
 	add := func(role, state string) {
 		// Percolator says PREWRITE for PREPARED.
 		state = recordtext.TypeName(state, s.Protocol)
-		p := detail.RolePhase{Role: role, State: state, Tone: detail.StateTones[state]}
-		p.HasVoted = role == detail.Participant && s.hasVoted(node)
-		p.IsPrimary = role == detail.Participant && s.isPrimaryOn(node)
-		if role == detail.Coordinator && state == detail.StateAborted {
+		p := scene.RolePhase{Role: role, State: state, Tone: scene.StateTones[state]}
+		p.HasVoted = role == scene.Participant && s.hasVoted(node)
+		p.IsPrimary = role == scene.Participant && s.isPrimaryOn(node)
+		if role == scene.Coordinator && state == scene.StateAborted {
 			p.IsPresumed = s.PresumesAbort()
 			p.IsLearned = s.HasLeftDecisionToOthers()
 		}
 		hasWholeTrace := s.HasBegun
-		wroteNothing := state == detail.StateCommitted && hasWholeTrace && len(s.Records) == 0
-		if wroteNothing || role == detail.OnDisk {
+		wroteNothing := state == scene.StateCommitted && hasWholeTrace && len(s.Records) == 0
+		if wroteNothing || role == scene.OnDisk {
 			p.Tone = diagram.Dim
 		}
 		phases = append(phases, p)
 	}
-	asCoordinator := s.roleOn(summary, detail.Coordinator)
-	asParticipant := s.roleOn(summary, detail.Participant)
+	asCoordinator := s.roleOn(summary, scene.Coordinator)
+	asParticipant := s.roleOn(summary, scene.Participant)
 	isCoordinator := s.isCoordinatedBy(summary)
 	isAsked := asParticipant != nil || s.wasSentCommitOrLockRequest(node)
 	hasState := len(s.RecordsOn(node)) > 0 || b.hasOwnProgress(summary)
@@ -158,7 +158,7 @@ func (b *sceneBuilder) phases(summary *nodeSummary) (phases []detail.RolePhase) 
 	case !isCoordinator && !isAsked && !hasState:
 		// The node is not involved.
 	case summary.State == view.NodeDown:
-		add(detail.OnDisk, s.stateOnDisk(summary))
+		add(scene.OnDisk, s.stateOnDisk(summary))
 	case isCoordinator:
 		hasBegunCommit := s.Coordinator.FirstRequest != nil
 		hasVotingRange := s.CountVoters(node) > 0 && !isFollower
@@ -166,23 +166,23 @@ func (b *sceneBuilder) phases(summary *nodeSummary) (phases []detail.RolePhase) 
 		commitsAlone := !s.HasAskedForVotes() && len(s.Voters()) <= 1
 		isAlsoParticipant := hasBegunCommit && hasVotingRange && !commitsAlone
 		if isAlsoParticipant {
-			add(detail.Participant, s.participantState(summary, asParticipant))
+			add(scene.Participant, s.participantState(summary, asParticipant))
 		}
-		add(detail.Coordinator, s.coordinatorState(summary, asCoordinator))
+		add(scene.Coordinator, s.coordinatorState(summary, asCoordinator))
 	case isFollower:
-		add(detail.Replica, s.participantState(summary, nil))
+		add(scene.Replica, s.participantState(summary, nil))
 	default:
-		add(detail.Participant, s.participantState(summary, asParticipant))
+		add(scene.Participant, s.participantState(summary, asParticipant))
 	}
 	return phases
 }
 
-// roleOn returns the subject's first role as detail.Coordinator or detail.Participant in a node's
+// roleOn returns the subject's first role as scene.Coordinator or scene.Participant in a node's
 // memory, or nil.
 func (s *subject) roleOn(summary *nodeSummary, as string) *engine.TxnRoleView {
 	for i := range summary.Parts {
 		role := &summary.Parts[i]
-		if role.Txn == s.ID && role.Coordinator == (as == detail.Coordinator) {
+		if role.Txn == s.ID && role.Coordinator == (as == scene.Coordinator) {
 			return role
 		}
 	}
@@ -190,7 +190,7 @@ func (s *subject) roleOn(summary *nodeSummary, as string) *engine.TxnRoleView {
 }
 
 func (s *subject) isCoordinatedBy(summary *nodeSummary) bool {
-	return summary.Node == s.Coordinator.Node || s.roleOn(summary, detail.Coordinator) != nil
+	return summary.Node == s.Coordinator.Node || s.roleOn(summary, scene.Coordinator) != nil
 }
 
 // hasVoted reports whether a participant on a node has sent its vote.
@@ -274,7 +274,7 @@ func (s *subject) coordinatorState(summary *nodeSummary, role *engine.TxnRoleVie
 	hasReachedCommitPoint, hasDecidedToAbort := s.Ending.Commit != nil, s.Ending.Abort != nil
 	switch {
 	case isInOwnLog && decision.IsDurable:
-		return detail.StateCommitted
+		return scene.StateCommitted
 	case role != nil && role.Phase == view.PhaseVoting:
 		return fmt.Sprintf("votes %d/%d", role.Yes, role.All)
 	case role != nil && role.Phase == view.PhaseAwaitingAnchor:
@@ -284,22 +284,22 @@ func (s *subject) coordinatorState(summary *nodeSummary, role *engine.TxnRoleVie
 	case s.isThreePhase() && s.progressOn(summary) == tooling.Aborted:
 		// The participant on this node has aborted, although the other side of a partition may have
 		// committed.
-		return detail.StateAborted
+		return scene.StateAborted
 	case s.IsCoordinatorUninformed():
-		return detail.StateUnknown
+		return scene.StateUnknown
 	case isSplit && !s.HasAskedForVotes():
 		// The subject has run without a commit protocol.
-		return detail.StatePartial
+		return scene.StatePartial
 	case isSplit && s.HasLostDecision():
 		// The coordinator's restart has dropped a corrupt COMMIT record. It presumes abort,
 		// although a participant has committed.
-		return detail.StateAborted
+		return scene.StateAborted
 	case s.state == txntrace.Committed, isSplit && hasReachedCommitPoint:
-		return detail.StateCommitted
+		return scene.StateCommitted
 	case s.state == txntrace.Aborted, isSplit && hasDecidedToAbort:
-		return detail.StateAborted
+		return scene.StateAborted
 	}
-	return detail.StateUnknown
+	return scene.StateUnknown
 }
 
 // decisionOfOwnAnchor returns the outcome that the anchor has made durable if the anchor is on this
@@ -311,16 +311,16 @@ func (s *subject) decisionOfOwnAnchor(summary *nodeSummary) string {
 	progress := s.progress[summary.Node][s.Anchor.Range]
 	switch {
 	case progress == tooling.Committed && !hasUndurableCommit(summary, s.ID):
-		return detail.StateCommitted
+		return scene.StateCommitted
 	case progress == tooling.Aborted && undurableRecord(summary, s.ID, view.RecordAborted) == nil:
-		return detail.StateAborted
+		return scene.StateAborted
 	}
 	return ""
 }
 
 // unappliedStates has the state of a replica that has yet to apply an entry other than a commit.
 var unappliedStates = map[string]string{
-	view.RecordPrepared: detail.StatePreparing, view.RecordAborted: detail.StateAborting,
+	view.RecordPrepared: scene.StatePreparing, view.RecordAborted: scene.StateAborting,
 }
 
 // participantState returns the state of a participant or a replica. role is nil unless it is
@@ -339,28 +339,28 @@ func (s *subject) participantState(summary *nodeSummary, role *engine.TxnRoleVie
 	p := s.progressOn(summary)
 	switch {
 	case p == tooling.HeuristicCommit:
-		return detail.StateHeuristicCommit
+		return scene.StateHeuristicCommit
 	case p == tooling.HeuristicAbort:
-		return detail.StateHeuristicAbort
+		return scene.StateHeuristicAbort
 	case p == tooling.Prepared && isPreparing:
-		return detail.StatePreparing
+		return scene.StatePreparing
 	case p == tooling.Prepared && role != nil && role.CommitTS != 0:
 		// The timestamp has come with PRECOMMIT.
-		return detail.StatePrecommitted
+		return scene.StatePrecommitted
 	case p == tooling.Prepared:
-		return detail.StatePrepared
+		return scene.StatePrepared
 	case role != nil && role.Phase == view.PhaseWaiting:
-		return detail.StateWaiting
+		return scene.StateWaiting
 	case p == tooling.Committed && (isUnwritten || hasUndurableCommit(summary, s.ID)):
-		return detail.StateCommitting
+		return scene.StateCommitting
 	case p == tooling.Committed:
-		return detail.StateCommitted
+		return scene.StateCommitted
 	case p == tooling.Aborted && s.mayLoseAbortOn(summary.Node):
-		return detail.StateAborting
+		return scene.StateAborting
 	case p == tooling.Aborted:
-		return detail.StateAborted
+		return scene.StateAborted
 	case role != nil:
-		return detail.StateActive
+		return scene.StateActive
 	}
 	return s.stateFromTrace(summary.Node)
 }
@@ -380,21 +380,21 @@ func (s *subject) stateFromTrace(node string) string {
 	unapplied := s.UnappliedEntry(node)
 	switch {
 	case unapplied != nil:
-		return cmp.Or(unappliedStates[unapplied.RecordType()], detail.StateCommitting)
+		return cmp.Or(unappliedStates[unapplied.RecordType()], scene.StateCommitting)
 	case wasReached && isOpen && !s.IsLostOn(node):
 		// The node has not crashed since, nor lost its locks.
-		return detail.StateActive
+		return scene.StateActive
 	case s.state == txntrace.Aborted && s.hasLearnedOutcome(node):
-		return detail.StateAborted
+		return scene.StateAborted
 	case wasReached && s.state == txntrace.Committed && !hasRecord && !s.IsLostOn(node):
-		return detail.StateReadOnly
+		return scene.StateReadOnly
 	case !hasRecord:
-		return detail.StateNoRecord
+		return scene.StateNoRecord
 	case s.state == txntrace.Committed && s.hasLearnedOutcome(node):
 		// The node has since dropped the outcome from its memory.
-		return detail.StateCommitted
+		return scene.StateCommitted
 	}
-	return detail.StateUnknown
+	return scene.StateUnknown
 }
 
 // hasLearnedOutcome reports whether a node has the outcome in its log, or has been told it or has
@@ -431,9 +431,9 @@ func (s *subject) nonParticipantLabel(node string) string {
 // whySubjectIsUnfinished says why a node has not finished the subject, in the cases that its role
 // and its timer do not explain, or else why it keeps a lock whose coordinator is gone. It returns
 // several wordings, longest first.
-func (b *sceneBuilder) whySubjectIsUnfinished(summary *nodeSummary, phase detail.Phase) []string {
+func (b *sceneBuilder) whySubjectIsUnfinished(summary *nodeSummary, phase scene.Phase) []string {
 	s := b.subject
-	isUnvoted := phase.Role == detail.Participant && phase.State == detail.StateActive
+	isUnvoted := phase.Role == scene.Participant && phase.State == scene.StateActive
 	isCutOff := s.Coordinator.Node != "" && !b.c.Reaches(summary.Node, s.Coordinator.Node)
 	hasEnded := s.hasOutcome() || s.hasEndedForClient()
 	// If the subject has committed, it has not needed this node's vote.
@@ -441,7 +441,7 @@ func (b *sceneBuilder) whySubjectIsUnfinished(summary *nodeSummary, phase detail
 	// In three-phase commit, the participants decide without a lost coordinator, which never asks
 	// them for the outcome.
 	isUninformed := s.isThreePhase() &&
-		phase.Role == detail.Coordinator && phase.State == detail.StateUnknown
+		phase.Role == scene.Coordinator && phase.State == scene.StateUnknown
 	orphan := find(summary.Parts, func(p engine.TxnRoleView) bool {
 		coordinator := p.Home
 		isOtherHolder := p.Phase == view.PhaseHoldingLocks && p.Txn != s.ID

@@ -11,7 +11,6 @@ import (
 	"conclave/explain/rafttable"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
 )
@@ -29,7 +28,7 @@ func (b *sceneBuilder) raftGroups() (groups []scene.Group) {
 		for _, c := range v.Copies {
 			g.Term = max(g.Term, c.Term)
 			if c.Role == view.RoleLeader && c.Term < v.Term {
-				c.Role = detail.StaleLeader
+				c.Role = scene.StaleLeader
 			} else if c.Role == view.RoleCandidate && b.isPreCandidate(&v, c.Node) {
 				c.Role = view.RolePreCandidate
 			}
@@ -247,7 +246,7 @@ func (b *sceneBuilder) addRaftView(s *scene.Scene) {
 	if before != nil && before.Raft != nil && before.Raft.Table.Range == g.Range {
 		s.Raft.Table.Before = &before.Raft.Table.Raft
 	}
-	facts := detail.FactsOf(&s.Step)
+	facts := &s.Step.Facts
 	isOfGroup := func(e *engine.TraceView) bool { return e.Range == g.Range }
 	for _, end := range finishedMessages(b.traceFrom(cache.raftViewAction.firstSeq), isOfGroup) {
 		s.Raft.Finished = append(s.Raft.Finished, b.message(end))

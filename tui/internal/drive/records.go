@@ -13,7 +13,6 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/recordtext"
 	"conclave/repl/lang"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/keyfit"
 	"conclave/util/text/kvtext"
@@ -41,7 +40,7 @@ func (b *sceneBuilder) records(log []engine.RecordView) (list []scene.Record) {
 			if r.Type != uncommittedEntry {
 				r.Detail += "; was " + r.Type
 			}
-			r.Type = detail.OverwrittenEntry
+			r.Type = scene.OverwrittenEntry
 		}
 		p := participant{v.Txn, v.Range}
 		// Uncommitted marks a Raft entry that Raft has not committed, and which therefore decides
@@ -156,7 +155,7 @@ func (b *sceneBuilder) loggedWrite(w view.Write, txn uint64) view.Write {
 // would show nothing for an empty value.
 func fitWrite(w view.Write) view.Write {
 	if isLongRow(w.Value) {
-		w.Value = detail.FirstColumns(w.Value, phrase.Width(recordtext.Shorten(w.Value)))
+		w.Value = scene.FirstColumns(w.Value, phrase.Width(recordtext.Shorten(w.Value)))
 	}
 	w.Value = quoteIfAmbiguous(firstRunes(w.Value, maxTextLen))
 	return w
@@ -168,7 +167,7 @@ func quoteIfAmbiguous(value string) string {
 	switch {
 	case value == "", strings.EqualFold(value, "NIL"), value[0] == '"', value[0] == '\'':
 		return formatData(value)
-	case detail.IsRow(value):
+	case scene.IsRow(value):
 		return kvtext.Requote(value)
 	}
 	return value

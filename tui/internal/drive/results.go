@@ -14,8 +14,8 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/focus"
+	"conclave/tui/internal/scene"
 )
 
 // This file formats the latest results as rows of the form "session statement → answer detail". The
@@ -24,11 +24,11 @@ import (
 
 // resultRow is a result, formatted for display. addResults derives its Tone from status.
 type resultRow struct {
-	detail.Result
-	status detail.Status
+	scene.Result
+	status scene.Status
 }
 
-func (b *sceneBuilder) addResults(step *detail.Step) {
+func (b *sceneBuilder) addResults(step *scene.Step) {
 	d := b.driver
 	var rows []resultRow
 	for i, r := range d.recentResults {
@@ -46,9 +46,9 @@ func (b *sceneBuilder) addResults(step *detail.Step) {
 	// If Results is nil, the screen lists each session's last statement instead. An empty list
 	// prevents that, because the script may hide that statement, or the schedule may show it.
 	if hasHiddenStatements := d.firstUnhiddenSeq > 0; hasHiddenStatements || b.play != nil {
-		step.Results = []detail.Result{}
+		step.Results = []scene.Result{}
 	}
-	facts := detail.FactsOf(step)
+	facts := &step.Facts
 	facts.HasPromptResults = d.isFromPrompt
 	for _, row := range rows {
 		row.Tone = row.status.Tone()
@@ -85,7 +85,7 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) 
 		row.Statement = sanitize(r.Subject)
 	}
 	if r.Error != nil {
-		detail.SetRepair(&row.Result, repair.Of(r.Error).Instruction())
+		row.Repair = repair.Of(r.Error).Instruction()
 	}
 	isOutcomeUnknown := r.Error != nil && r.Error.Code == errcode.OutcomeUnknown
 	// The divider explains the subject's unknown outcome, so a row without room for Detail may just
@@ -123,7 +123,7 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) 
 	// The warning itself is shown only until the next line.
 	if len(r.Warnings) > 0 && r.Error == nil && !isScheduleAnalysis(r) {
 		row.Answer += ", with a warning"
-		row.status = detail.Unresolved
+		row.status = scene.Unresolved
 		row.IsTrivial = false
 	}
 	return row
@@ -140,7 +140,7 @@ func (b *sceneBuilder) answerOfBegin(r *session.Result) string {
 }
 
 // summarize returns the answer and the detail of a result, with names for its transactions.
-func (b *sceneBuilder) summarize(r *session.Result) (answer, more string, status detail.Status) {
+func (b *sceneBuilder) summarize(r *session.Result) (answer, more string, status scene.Status) {
 	named := b.driver.withTxnNames(r)
 	answer, status = answerOf(named)
 	if r.Begun != nil && r.Error == nil {
@@ -214,10 +214,10 @@ func (b *sceneBuilder) markWounded(rows []resultRow) {
 		// A failed transaction has been aborted, but not yet ended by its client.
 		isStillOpen := b.txnView(txn).State == view.TxnFailed
 		// Neutral is the status of an ordinary read or write.
-		looksSuccessful := row.status == detail.Neutral && !hasLaterRow[txn]
+		looksSuccessful := row.status == scene.Neutral && !hasLaterRow[txn]
 		if b.fateOf(txn) == engine.TraceWounded && isStillOpen && looksSuccessful {
 			row.Answer += ", then wounded"
-			row.status = detail.Failed
+			row.status = scene.Failed
 			row.IsTrivial = false
 		}
 		hasLaterRow[txn] = true

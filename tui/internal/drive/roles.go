@@ -12,7 +12,6 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/rafttable"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
 )
@@ -80,8 +79,8 @@ func (b *sceneBuilder) addRoles(n *scene.Node, summary *nodeSummary) {
 	if isReplicaInDoubt && !slices.ContainsFunc(roles, isOfSubject) {
 		roles = append(roles, scene.Role{
 			Txn:     b.subject.ID,
-			Part:    detail.Participant,
-			Phase:   detail.StatePrepared,
+			Part:    scene.Participant,
+			Phase:   scene.StatePrepared,
 			Detail:  "no leader",
 			InDoubt: true,
 			Tone:    diagram.Doubt,
@@ -93,7 +92,7 @@ func (b *sceneBuilder) addRoles(n *scene.Node, summary *nodeSummary) {
 	// A node that is down has no roles in memory, but its participants know that it coordinates.
 	for _, t := range b.prepared {
 		if summary.State == view.NodeDown && t.coordinator == summary.Node {
-			role := scene.Role{Txn: t.id, Part: detail.Coordinator, Tone: diagram.Bad}
+			role := scene.Role{Txn: t.id, Part: scene.Coordinator, Tone: diagram.Bad}
 			roles = append(roles, role)
 		}
 	}
@@ -107,16 +106,16 @@ func (b *sceneBuilder) addVotes(s *scene.Scene) {
 	if b.isLoadRunning {
 		return
 	}
-	votes := map[detail.Voter]bool{}
+	votes := map[scene.Voter]bool{}
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		for _, r := range n.Roles {
-			if r.Phase == detail.StatePrepared {
-				votes[detail.Voter{Node: n.Name, Txn: r.Txn}] = b.model(r.Txn).hasVoted(n.Name)
+			if r.Phase == scene.StatePrepared {
+				votes[scene.Voter{Node: n.Name, Txn: r.Txn}] = b.model(r.Txn).hasVoted(n.Name)
 			}
 		}
 	}
-	detail.FactsOf(&s.Step).HasVotedYes = votes
+	s.Step.Facts.HasVotedYes = votes
 }
 
 // onlyHoldsOrAwaitsLocks reports whether a participant only holds locks, or waits for one on its
@@ -133,7 +132,7 @@ func onlyHoldsOrAwaitsLocks(p *engine.TxnRoleView, summary *nodeSummary) bool {
 func (b *sceneBuilder) rankOfRole(r scene.Role, summary *nodeSummary) int {
 	const inFocus, waiting, working, open = 0, 1, 2, 3
 	isOfRole := func(p engine.TxnRoleView) bool {
-		return p.Txn == r.Txn && p.Coordinator == (r.Part == detail.Coordinator)
+		return p.Txn == r.Txn && p.Coordinator == (r.Part == scene.Coordinator)
 	}
 	switch {
 	case slices.Contains(b.focus.Txns, r.Txn):
@@ -156,9 +155,9 @@ func (b *sceneBuilder) rankOfRole(r scene.Role, summary *nodeSummary) int {
 func (b *sceneBuilder) coordinatorRole(p *engine.TxnRoleView, summary *nodeSummary) scene.Role {
 	phase := coordinatorPhases[p.Phase]
 	r := scene.Role{
-		Txn: p.Txn, Part: detail.Coordinator,
+		Txn: p.Txn, Part: scene.Coordinator,
 		Phase: cmp.Or(phase.name, p.Phase), Detail: phase.remark,
-		Tone: detail.CoordinatorTones[p.Phase],
+		Tone: scene.CoordinatorTones[p.Phase],
 	}
 	switch p.Phase {
 	case view.PhaseActive:
@@ -246,7 +245,7 @@ func (b *sceneBuilder) describeAwaited(coordinator *engine.TxnRoleView, summary 
 }
 
 func (b *sceneBuilder) participantRole(p *engine.TxnRoleView, summary *nodeSummary) scene.Role {
-	r := scene.Role{Txn: p.Txn, Part: detail.Participant}
+	r := scene.Role{Txn: p.Txn, Part: scene.Participant}
 	switch p.Phase {
 	case view.PhasePrepared:
 		r.Phase = "PREPARED"

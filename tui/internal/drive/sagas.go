@@ -11,7 +11,6 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/saga"
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
 )
@@ -98,14 +97,14 @@ func (b *sceneBuilder) addSagaView(s *scene.Scene) {
 		// The box shows only the start of the message, which has the step's own error.
 		steps = append(steps, sagaStep{
 			key: do.Writes.Keys()[0], action: do.Writes, failure: last.Error.Message,
-			state: "failed", status: detail.Failed,
+			state: "failed", status: scene.Failed,
 		})
 	}
 	if len(steps) > len(v.Steps) {
 		// The additional step is running, or has failed.
 		s.Saga.Current = len(v.Steps)
 	}
-	facts := detail.FactsOf(&s.Step)
+	facts := &s.Step.Facts
 	facts.SagaDeadline = formatDeadline(v)
 	for i, step := range steps {
 		if step.state == saga.Done {
@@ -117,7 +116,7 @@ func (b *sceneBuilder) addSagaView(s *scene.Scene) {
 			Tone: step.status.Tone(),
 		})
 		facts.SagaStatus = append(facts.SagaStatus, step.status)
-		facts.SagaTexts = append(facts.SagaTexts, detail.SagaStepText{
+		facts.SagaTexts = append(facts.SagaTexts, scene.SagaStepText{
 			Action: sanitizeSentence(step.action.String(), maxTextLen), Failure: sanitizeSentence(step.failure, maxTextLen),
 		})
 	}
@@ -180,15 +179,15 @@ func fillServiceRow(s *sessionRow, v *session.ServiceView) {
 	s.Open = isHandlingChange
 	s.Answer = sanitize("at @" + v.Position)
 	s.More = ""
-	s.status = detail.Neutral
+	s.status = scene.Neutral
 	if isHandlingChange {
 		s.More = sanitize("handling " + v.Doing)
 	}
 	switch v.State {
 	case "stopped":
-		s.Answer, s.status = "stopped "+s.Answer, detail.Failed
+		s.Answer, s.status = "stopped "+s.Answer, scene.Failed
 	case "waiting":
-		s.Answer, s.status = "waits "+s.Answer, detail.Unresolved
+		s.Answer, s.status = "waits "+s.Answer, scene.Unresolved
 	}
 }
 
@@ -218,18 +217,18 @@ func formatDeadline(v *sagaView) string {
 	return ""
 }
 
-func stateOfSaga(v *sagaView) (saga.State, detail.Status) {
+func stateOfSaga(v *sagaView) (saga.State, scene.Status) {
 	if v.isOverdue {
-		return "overdue", detail.Unresolved
+		return "overdue", scene.Unresolved
 	}
 	if isAbandoned := v.Left; isAbandoned {
-		return "open, no client", detail.Unresolved
+		return "open, no client", scene.Unresolved
 	}
 	return v.State, sagaStatus[v.State]
 }
 
-var sagaStatus = map[saga.State]detail.Status{
-	saga.Undoing: detail.Unresolved, saga.Stuck: detail.Failed, saga.Done: detail.Succeeded,
+var sagaStatus = map[saga.State]scene.Status{
+	saga.Undoing: scene.Unresolved, saga.Stuck: scene.Failed, saga.Done: scene.Succeeded,
 }
 
 // sagaStep is a step of a saga. Its text is not escaped, and its state is the one that SAGAS
@@ -239,16 +238,16 @@ type sagaStep struct {
 	action            lang.Writes // nil if it is not known
 	failure           string      // why it has failed, or ""
 	state             saga.State
-	status            detail.Status
+	status            scene.Status
 }
 
 func sagaSteps(v *sagaView) (steps []sagaStep) {
 	for i, step := range v.Steps {
-		state, status := saga.Done, detail.Succeeded
+		state, status := saga.Done, scene.Succeeded
 		switch {
 		case i >= v.Standing:
 			// A compensated step is neither a success nor a failure, so it is shown as a warning.
-			state, status = saga.Undone, detail.Unresolved
+			state, status = saga.Undone, scene.Unresolved
 		case i == v.Standing-1 && (v.State == saga.Undoing || v.State == saga.Stuck):
 			state, status = v.State, sagaStatus[v.State]
 		}

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"conclave/repl/lang"
-	"conclave/tui/internal/detail"
 )
 
 func TestDifferingSavedRun(t *testing.T) {
@@ -13,7 +12,7 @@ func TestDifferingSavedRun(t *testing.T) {
 	d := New(newSessions(t), script)
 	wantWarning := func(want string) {
 		t.Helper()
-		got := strings.Join(detail.FactsOf(&d.Scene(Room{}).Step).Warnings, " ")
+		got := strings.Join(d.Scene(Room{}).Step.Facts.Warnings, " ")
 		if !strings.Contains(got, want) {
 			t.Fatalf("the warnings are %q, want %q", got, want)
 		}

@@ -10,7 +10,6 @@ import (
 	"conclave/repl/lang/play"
 	"conclave/repl/load"
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/focus"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/linear"
@@ -64,13 +63,13 @@ func (b *sceneBuilder) build() *scene.Scene {
 		s.Offered = baseName(d.lessonToReplay.Name)
 	}
 	s.Alarms = b.alarms(s.Nodes)
-	detail.FactsOf(&s.Step).AlarmPictures = b.alarmPictures
+	s.Step.Facts.AlarmPictures = b.alarmPictures
 	b.addAccount(s)
 	b.addWarnings(s)
 	// Other programs can build scenes too.
-	detail.FactsOf(&s.Step).IsFromDriver = true
+	s.Step.Facts.IsFromDriver = true
 	b.addStop(s)
-	b.addScriptFacts(detail.FactsOf(&s.Step))
+	b.addScriptFacts(&s.Step.Facts)
 	b.addTxnNames(s)
 	b.addSource(s)
 	b.markChanges(s, d.action.before)
@@ -186,7 +185,7 @@ func lastN[T any](items []T, n int) []T  { return items[max(len(items)-n, 0):] }
 func (d *Driver) mode() scene.Mode {
 	switch {
 	case d.shownFailure() != nil:
-		return scene.Failed
+		return scene.ScriptFailed
 	case d.atBreakpoint():
 		return scene.Held
 	case len(d.script.stmts) == 0:

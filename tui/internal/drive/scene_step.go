@@ -7,7 +7,6 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/recordtext"
 	"conclave/repl/lang"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/focus"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/keyfit"
@@ -50,9 +49,9 @@ func (b *sceneBuilder) findFocus() {
 
 // step describes the latest step, and the position in the script. s.Nodes, b.focus and b.subject
 // must be set.
-func (b *sceneBuilder) step(s *scene.Scene) detail.Step {
+func (b *sceneBuilder) step(s *scene.Scene) scene.Step {
 	d, script := b.driver, b.driver.script
-	step := detail.Step{
+	step := scene.Step{
 		Number:   script.stepsBefore(d.nextStmt),
 		Count:    len(script.starts),
 		Next:     script.upcoming(d.nextStmt),
@@ -80,7 +79,7 @@ func (b *sceneBuilder) step(s *scene.Scene) detail.Step {
 	for _, key := range b.focus.Keys {
 		step.Focus.Keys = append(step.Focus.Keys, formatData(key))
 	}
-	detail.SetKeysInTexts(&step, b.keysInTexts())
+	step.KeysInTexts = b.keysInTexts()
 	for _, txn := range b.focus.Txns {
 		if picture := b.diagram(txn); picture != nil {
 			step.Diagrams = append(step.Diagrams, picture)
@@ -179,8 +178,8 @@ func (b *sceneBuilder) focusOnLastCommit() {
 }
 
 // addPictureResults adds the results of the latest step whose text has a picture.
-func (b *sceneBuilder) addPictureResults(step *detail.Step) {
-	facts := detail.FactsOf(step)
+func (b *sceneBuilder) addPictureResults(step *scene.Step) {
+	facts := &step.Facts
 	for _, r := range lastN(b.driver.recentResults, b.driver.numStepResults) {
 		if linear.Of(r) != nil {
 			facts.PictureResults = append(facts.PictureResults, r)

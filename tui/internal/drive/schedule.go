@@ -10,7 +10,7 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/lang/play"
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 )
 
 // This file describes the schedule that PLAY runs, with the state of each of its steps. A step may
@@ -36,7 +36,7 @@ func (d *Driver) shownPlay() *play.View {
 	return &v
 }
 
-func (b *sceneBuilder) schedule() (s detail.Schedule) {
+func (b *sceneBuilder) schedule() (s scene.Schedule) {
 	if b.play == nil {
 		return s
 	}
@@ -49,7 +49,7 @@ func (b *sceneBuilder) schedule() (s detail.Schedule) {
 	for i, e := range b.play.Entries {
 		// A schedule stop is a pause between two steps.
 		isRunning := i == b.play.Running && !d.isAtScheduleStop()
-		step := detail.ScheduleStep{
+		step := scene.ScheduleStep{
 			Text:      sanitize(e.String()),
 			State:     e.State,
 			Failure:   e.Failure,

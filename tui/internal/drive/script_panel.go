@@ -4,7 +4,6 @@ import (
 	"path/filepath"
 
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 )
 
@@ -76,7 +75,7 @@ func (b *sceneBuilder) script() scene.Script {
 	return s
 }
 
-func (b *sceneBuilder) addScriptFacts(facts *detail.Facts) {
+func (b *sceneBuilder) addScriptFacts(facts *scene.Facts) {
 	d := b.driver
 	if passed := d.errorAhead(); passed != nil {
 		facts.ErrorLine = passed.Line

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"conclave/repl/lang"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 )
 
@@ -147,7 +146,7 @@ func TestMarksOfTables(t *testing.T) {
 		d := New(newSessions(t), mustParse(t, setup+line+"\n\nAUTO ON"))
 		d.Next()
 		step := d.Scene(Room{}).Step
-		marks := mapped(step.Marks, func(m detail.Mark) string {
+		marks := mapped(step.Marks, func(m scene.Mark) string {
 			kinds := []string{"key", "lock", "record", "message"}
 			return kinds[m.Kind] + " " + m.Node + " " + m.Name
 		})

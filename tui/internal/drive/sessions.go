@@ -8,7 +8,6 @@ import (
 	"conclave/explain/waitfor"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/focus"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
@@ -19,7 +18,7 @@ const maxSessions = 100
 // sessionRow is a row of the list of sessions. addSessions derives its Tone from status.
 type sessionRow struct {
 	scene.Session
-	status detail.Status
+	status scene.Status
 }
 
 // addSessions adds the most recently created sessions to a scene, with their sagas and services.
@@ -28,7 +27,7 @@ func (b *sceneBuilder) addSessions(s *scene.Scene) {
 	for _, c := range lastN(b.clients, maxSessions) {
 		rows = append(rows, b.session(&c))
 	}
-	statuses := map[string]detail.Status{}
+	statuses := map[string]scene.Status{}
 	for _, row := range b.addSagasAndServices(rows) {
 		row.Tone = row.status.Tone()
 		s.Sessions = append(s.Sessions, row.Session)
@@ -37,7 +36,7 @@ func (b *sceneBuilder) addSessions(s *scene.Scene) {
 			statuses[row.Name] = row.status
 		}
 	}
-	detail.FactsOf(&s.Step).SessionStatus = statuses
+	s.Step.Facts.SessionStatus = statuses
 }
 
 // session returns the row of a session: the statement that it waits in, or else its last one, with
@@ -60,7 +59,7 @@ func (b *sceneBuilder) session(c *session.ClientView) sessionRow {
 		s.Answer, s.More, s.status = b.summarize(c.Last)
 		// "ok" would mislead, because the transaction has been aborted since.
 		if c.Failed && isPlainSuccess(c.Last) {
-			s.Answer, s.status = b.name(focus.ParseTxn(c.Txn))+" has failed", detail.Failed
+			s.Answer, s.status = b.name(focus.ParseTxn(c.Txn))+" has failed", scene.Failed
 		}
 	}
 	// Ago is the rank by recent activity, from 0. A session without any ranks last.
@@ -72,7 +71,7 @@ func (b *sceneBuilder) session(c *session.ClientView) sessionRow {
 	for _, w := range c.Waits {
 		s.Statement = sanitizeSentence(w.Statement, maxTextLen)
 		s.Answer = b.answerOfWait(c.Name, &w.For)
-		s.status = detail.Unresolved
+		s.status = scene.Unresolved
 		s.More = ""
 		// w.Txn is the transaction in which the statement began, or "" if it needs none, like
 		// RECOVER. An autocommit statement has one of its own, and may since have been retried in
@@ -96,7 +95,7 @@ func (b *sceneBuilder) session(c *session.ClientView) sessionRow {
 			s.Answer = "waits for a reply"
 		case reason == view.WaitStep:
 			// Nothing blocks the statement: its events only wait for STEP or RUN.
-			s.status = detail.Neutral
+			s.status = scene.Neutral
 			isScriptInControl := b.driver.Scripted() && !b.driver.intervened
 			if b.driver.active == nil && !isScriptInControl {
 				// Only the user can make it go on.

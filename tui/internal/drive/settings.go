@@ -11,7 +11,6 @@ import (
 	"conclave/explain/txntrace"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/focus"
 	"conclave/tui/internal/scene"
 )
@@ -86,7 +85,7 @@ func (b *sceneBuilder) addSettings(s *scene.Scene) {
 	shown, isDefault := b.headerSettings(t)
 	s.Step.IsDefault = isDefault
 	s.Isolation = shown.level
-	detail.FactsOf(&s.Step).IsPessimistic = shown.mode == view.ModePessimistic
+	s.Step.Facts.IsPessimistic = shown.mode == view.ModePessimistic
 	title, abbrev := shown.protocol.Describe().Title, shown.protocol.Describe().Abbrev
 	// A transaction with a single participant may skip its protocol. The header names what has
 	// really run, except for a single statement: it would change between each PUT and GET.

@@ -9,7 +9,6 @@ import (
 	"conclave/explain/stop"
 	"conclave/explain/txntrace"
 	"conclave/repl/lang"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/player"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
@@ -55,7 +54,7 @@ func (d *Driver) isAtCommitPoint() bool {
 // addStop adds the sentence of describeStop to a scene.
 func (b *sceneBuilder) addStop(s *scene.Scene) {
 	if wordings := b.describeStop(); len(wordings) > 0 {
-		facts := detail.FactsOf(&s.Step)
+		facts := &s.Step.Facts
 		facts.Stop = wordings[0]
 		facts.ShorterStops = wordings[1:]
 	}

@@ -13,7 +13,6 @@ import (
 	"conclave/explain/txntrace"
 	"conclave/explain/why"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/keyfit"
 	"conclave/util/text/kvtext"
@@ -22,13 +21,13 @@ import (
 // addTraceTail adds the latest events of the trace (b.trace) in two forms. Their digest has the
 // faults, elections and messages, ready for the sequence diagram. Step.Trace has them all, for
 // other programs: it is public API.
-func (b *sceneBuilder) addTraceTail(step *detail.Step) {
+func (b *sceneBuilder) addTraceTail(step *scene.Step) {
 	isReplicated := b.c.Replicas() > 1
-	detail.FactsOf(step).Tail = b.traceDigest
-	step.Trace = make([]detail.TraceEvent, len(b.trace))
+	step.Facts.Tail = b.traceDigest
+	step.Trace = make([]scene.TraceEvent, len(b.trace))
 	for i := range b.trace {
 		v := &b.trace[i]
-		step.Trace[i] = detail.TraceEvent{
+		step.Trace[i] = scene.TraceEvent{
 			Seq:     v.Seq,
 			Txn:     v.Txn,
 			Message: v.Message,
@@ -37,7 +36,7 @@ func (b *sceneBuilder) addTraceTail(step *detail.Step) {
 			Node:    v.Node,
 			Peer:    v.Peer,
 			Item:    itemOf(v, isReplicated),
-			Entry:   detail.RaftEntry{Range: v.Range, Index: v.EntryIndex()},
+			Entry:   scene.RaftEntry{Range: v.Range, Index: v.EntryIndex()},
 		}
 	}
 }
@@ -66,15 +65,15 @@ func itemOf(v *engine.TraceView, isReplicated bool) diagram.Item {
 
 // addAccountNotes adds a note for each step of an account, on the event with which that step
 // starts.
-func (b *sceneBuilder) addAccountNotes(step *detail.Step, txn uint64) {
+func (b *sceneBuilder) addAccountNotes(step *scene.Step, txn uint64) {
 	notes := b.driver.cache.derived.accountNotes.get(txn, b.accountNotes)
-	detail.FactsOf(step).StepNotes = notes
-	step.StepStarts = make([]detail.StepStart, len(notes))
+	step.Facts.StepNotes = notes
+	step.StepStarts = make([]scene.StepStart, len(notes))
 	for i, e := range notes {
 		// The note is empty if the trace has no event of that step.
 		if len(e.Labels) > 0 {
 			longestLabel := e.Labels[0]
-			step.StepStarts[i] = detail.StepStart{
+			step.StepStarts[i] = scene.StepStart{
 				Seq: e.Seq, Time: e.Time, Node: e.From, Words: longestLabel, Tone: e.Effect.Tone(),
 			}
 		}

@@ -12,9 +12,9 @@ import (
 	"conclave/repl/lang/play"
 	"conclave/repl/result"
 	"conclave/repl/session"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/focus"
 	"conclave/tui/internal/player"
+	"conclave/tui/internal/scene"
 )
 
 // A result that needs more than a line is shown as a table in the picture's place. Its rows may
@@ -45,7 +45,7 @@ type transcript struct {
 	tables []*session.Result
 	// tableRowMarks has the marks of the rows of all tables, or is nil unless every table has
 	// marks.
-	tableRowMarks      []detail.Mark
+	tableRowMarks      []scene.Mark
 	isDiagramRequested bool // a DIAGRAM statement has asked for the sequence diagram
 	stepHasRunLoad     bool // the latest step has run a LOAD
 }
@@ -242,18 +242,18 @@ func isTableResult(r *session.Result) bool {
 
 // marksOf identifies the rows of a result among the cards and arrows. It returns nil if they do not
 // show that kind of result, or could not show so many rows.
-func marksOf(r *session.Result) (marks []detail.Mark) {
+func marksOf(r *session.Result) (marks []scene.Mark) {
 	const maxRows = 24
 	// The column identifies a row on its node.
-	kind, column := detail.MarkKey, "key"
+	kind, column := scene.MarkKey, "key"
 	switch r.Stmt.(type) {
 	case lang.Versions:
 	case lang.Locks:
-		kind = detail.MarkLock
+		kind = scene.MarkLock
 	case lang.Wal:
-		kind, column = detail.MarkRecord, "lsn"
+		kind, column = scene.MarkRecord, "lsn"
 	case lang.Messages:
-		kind, column = detail.MarkMessage, "message"
+		kind, column = scene.MarkMessage, "message"
 	default:
 		return nil
 	}
@@ -261,7 +261,7 @@ func marksOf(r *session.Result) (marks []detail.Mark) {
 		return nil
 	}
 	for _, row := range r.Rows.Rows {
-		m := detail.Mark{Kind: kind}
+		m := scene.Mark{Kind: kind}
 		for i, c := range r.Rows.Columns {
 			switch {
 			case c.Name == "node":

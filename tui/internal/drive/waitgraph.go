@@ -9,7 +9,7 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
 	"conclave/explain/waitfor"
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
@@ -25,17 +25,17 @@ const maxGraphTxns = 24
 func modeOf(request string, isShared bool) string {
 	switch {
 	case isShared:
-		return detail.Shared
+		return scene.Shared
 	case request == view.MsgRead || request == view.MsgScan:
-		return detail.SnapshotRead
+		return scene.SnapshotRead
 	}
-	return detail.Exclusive
+	return scene.Exclusive
 }
 
 // currentWaits returns the edges of the lock table. A wait for a prepared transaction that does not
 // wait itself needs no graph, because an alarm reports it. If all waits are such, and there is no
 // victim, it returns none.
-func (b *sceneBuilder) currentWaits() (waits []detail.WaitEdge) {
+func (b *sceneBuilder) currentWaits() (waits []scene.WaitEdge) {
 	isWaiting := map[uint64]bool{}
 	for i := range b.lockRequests {
 		isWaiting[b.lockRequests[i].Txn] = true
@@ -49,7 +49,7 @@ func (b *sceneBuilder) currentWaits() (waits []detail.WaitEdge) {
 	}
 	for i := range b.lockRequests {
 		r := &b.lockRequests[i]
-		w := detail.WaitEdge{
+		w := scene.WaitEdge{
 			Mode: modeOf(r.Request, r.Shared),
 			Key:  formatData(r.Key),
 			Node: r.Node,
@@ -64,7 +64,7 @@ func (b *sceneBuilder) currentWaits() (waits []detail.WaitEdge) {
 }
 
 // waitGraph returns the wait-for graph, or nil if there is neither a wait nor a victim.
-func (b *sceneBuilder) waitGraph() *detail.WaitGraph {
+func (b *sceneBuilder) waitGraph() *scene.WaitGraph {
 	waits := b.currentWaits()
 	cycle := fromSmallest(waitfor.Cycle(b.lockRequests))
 	// A rival is a transaction to which a victim has lost.
@@ -77,7 +77,7 @@ func (b *sceneBuilder) waitGraph() *detail.WaitGraph {
 		victimsAndRivals = append(victimsAndRivals, v.Txn)
 		victimsAndRivals = append(victimsAndRivals, rivalsOf(v)...)
 		for _, past := range b.victimWaits(v) {
-			isSame := func(w detail.WaitEdge) bool {
+			isSame := func(w scene.WaitEdge) bool {
 				// An empty key is unknown.
 				mayBeSameKey := w.Key == past.Key || past.Key == ""
 				return w.From.ID == past.From.ID && w.To.ID == past.To.ID && mayBeSameKey
@@ -92,8 +92,8 @@ func (b *sceneBuilder) waitGraph() *detail.WaitGraph {
 	}
 	txns := b.byImportance(slices.Concat(cycle, victimsAndRivals), waits)
 	shown := firstN(txns, max(maxGraphTxns, len(cycle)))
-	g := &detail.WaitGraph{CycleLen: len(cycle), Omitted: len(txns) - len(shown)}
-	nodes := map[uint64]detail.WaitNode{}
+	g := &scene.WaitGraph{CycleLen: len(cycle), Omitted: len(txns) - len(shown)}
+	nodes := map[uint64]scene.WaitNode{}
 	for _, txn := range shown {
 		nodes[txn] = b.txnLabel(txn)
 		g.Txns = append(g.Txns, nodes[txn])
@@ -112,7 +112,7 @@ func (b *sceneBuilder) waitGraph() *detail.WaitGraph {
 
 // byImportance returns the transactions of a graph, each once: the essential ones, then the one in
 // focus if it waits, with its blockers, and then the others.
-func (b *sceneBuilder) byImportance(essential []uint64, waits []detail.WaitEdge) (txns []uint64) {
+func (b *sceneBuilder) byImportance(essential []uint64, waits []scene.WaitEdge) (txns []uint64) {
 	txns = essential
 	for _, w := range waits {
 		if w.From.ID == b.focus.Txn() {
@@ -141,10 +141,10 @@ func fromSmallest(cycle []uint64) []uint64 {
 
 // txnLabel returns the text of a transaction's box. One that has no name but its ID, such as T4, is
 // named after its session, and has the ID as its Label.
-func (b *sceneBuilder) txnLabel(txn uint64) detail.WaitNode {
+func (b *sceneBuilder) txnLabel(txn uint64) scene.WaitNode {
 	id := phrase.Txn(txn)
 	name := b.name(txn)
-	t := detail.WaitNode{
+	t := scene.WaitNode{
 		ID:      txn,
 		Name:    name,
 		Attempt: b.driver.txnRetries.describe(txn),
@@ -161,9 +161,9 @@ func (b *sceneBuilder) txnLabel(txn uint64) detail.WaitNode {
 
 // nameInGraph returns the name of t for a sentence, such as "alice retry 2", with its ID if another
 // transaction has the same name.
-func nameInGraph(g *detail.WaitGraph, t detail.WaitNode) string {
+func nameInGraph(g *scene.WaitGraph, t scene.WaitNode) string {
 	name := strings.TrimSpace(t.Name + " " + t.Attempt)
-	isNamesake := func(o detail.WaitNode) bool {
+	isNamesake := func(o scene.WaitNode) bool {
 		return o.ID != t.ID && o.Name == t.Name && o.Attempt == t.Attempt
 	}
 	if t.Label != "" && slices.ContainsFunc(g.Txns, isNamesake) {
@@ -237,7 +237,7 @@ func (b *sceneBuilder) fateOf(txn uint64) engine.TraceKind {
 // victimWaits returns the waits for which a victim was aborted, as edges of the wait-for graph. The
 // abort has ended them (IsOver). The event v has a key under wait-die and wound-wait; a cycle's
 // keys come from the waiters' requests.
-func (b *sceneBuilder) victimWaits(v *engine.TraceView) (waits []detail.WaitEdge) {
+func (b *sceneBuilder) victimWaits(v *engine.TraceView) (waits []scene.WaitEdge) {
 	// Each transaction of the path waits for the next.
 	path := rivalsOf(v)
 	switch v.EventKind() {
@@ -250,8 +250,8 @@ func (b *sceneBuilder) victimWaits(v *engine.TraceView) (waits []detail.WaitEdge
 		path = append(path, path[0])
 	}
 	for i, to := range path[1:] {
-		waiter, blocker := detail.WaitNode{ID: path[i]}, detail.WaitNode{ID: to}
-		w := detail.WaitEdge{From: waiter, To: blocker, Key: v.Key(), IsOver: true}
+		waiter, blocker := scene.WaitNode{ID: path[i]}, scene.WaitNode{ID: to}
+		w := scene.WaitEdge{From: waiter, To: blocker, Key: v.Key(), IsOver: true}
 		// A model is slow to read, and a cycle can be very long.
 		if i < maxGraphTxns {
 			fillFromRequest(&w, b.model(path[i]).Txn, v.Seq)
@@ -269,7 +269,7 @@ func (b *sceneBuilder) victimWaits(v *engine.TraceView) (waits []detail.WaitEdge
 // has brought the request, which has the mode. A commit may be queued at several keys, so it
 // prefers the wait that was blocked by w.To. If w.Key is already set, only the waits for that key
 // count.
-func fillFromRequest(w *detail.WaitEdge, waiter *txntrace.Txn, seq uint64) {
+func fillFromRequest(w *scene.WaitEdge, waiter *txntrace.Txn, seq uint64) {
 	var queued *txntrace.Event
 	for _, e := range slices.Backward(waiter.Events) {
 		isSend := e.Type == txntrace.EventSend

@@ -10,7 +10,6 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/repl/session/prompt"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
 )
@@ -29,7 +28,7 @@ type shownWarning struct{ statement, message string }
 func (l *warningLog) add(r *session.Result) {
 	for _, w := range r.Warnings {
 		all := append(slices.Clip(l.latest), shownWarning{r.Statement, lang.Escape(w.Message)})
-		l.latest = lastN(all, detail.MaxWarnings)
+		l.latest = lastN(all, scene.MaxWarnings)
 		l.numEarlier += len(all) - len(l.latest)
 	}
 }
@@ -39,7 +38,7 @@ func (d *Driver) trackWarnings(r *session.Result) {
 	if isBackOrNewCluster(r) {
 		d.warnings = warningLog{}
 	}
-	if !isScheduleAnalysis(r) && !detail.HasWarningsInReport(r) {
+	if !isScheduleAnalysis(r) && !scene.HasWarningsInReport(r) {
 		d.warnings.add(r)
 	}
 	if d.isPasting {
@@ -124,7 +123,7 @@ func (b *sceneBuilder) addWarnings(s *scene.Scene) {
 	} else if _, reminder := d.sess.Tooling().IncompleteTxn(); reminder != "" {
 		list = append(list, lang.Escape(reminder))
 	}
-	facts := detail.FactsOf(&s.Step)
+	facts := &s.Step.Facts
 	facts.Warnings = list
 	facts.Fix = lang.Escape(d.fix)
 	if hasScriptEnded := d.Ended() || d.failed != nil; hasScriptEnded && !d.intervened {

@@ -8,7 +8,7 @@ package resultlog
 import (
 	"slices"
 
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 )
 
 // MaxRows is how many of the latest rows a Log lists.
@@ -20,8 +20,8 @@ const maxEntries = MaxRows + MaxRows/4
 
 // Row is a statement with its result, formatted as on the main screen.
 type Row struct {
-	detail.Result
-	Status    detail.Status
+	scene.Result
+	Status    scene.Status
 	TxnID     uint64 // 0 if the statement is part of no transaction
 	IsFailure bool   // the statement has returned an error
 	IsCut     bool   // the row lacks a part of the statement, the answer or the detail

@@ -7,7 +7,6 @@ import (
 	"conclave/repl/diagram"
 	"conclave/repl/load"
 	"conclave/repl/session/traffic"
-	"conclave/tui/internal/detail"
 	"conclave/util/draw/timeline"
 )
 
@@ -27,9 +26,9 @@ type Scene struct {
 	Saga     *Saga              // the saga view, if it is shown
 	Timeline *timeline.Timeline // the timeline view, if it is shown
 	Traffic  *traffic.Report    // the view of the network clients' requests, if it is shown
-	WaitFor  []detail.WaitEdge  // the edges of Step.WaitGraph, the wait-for graph
+	WaitFor  []WaitEdge         // the edges of Step.WaitGraph, the wait-for graph
 	// Step describes the latest step: the transactions and keys that it is about, and its results.
-	Step     detail.Step
+	Step     Step
 	Network  Network
 	Sessions []Session
 	Events   []Event // the tail of the trace, newest last
@@ -56,12 +55,12 @@ type Mode uint8
 
 // The modes.
 const (
-	Paused  Mode = iota // each step needs a key press
-	Playing             // steps run automatically
-	Held                // the cluster is stopped at a breakpoint
-	Ended               // the script has finished
-	Failed              // the script has failed
-	Free                // there is no script; statements come from the command line
+	Paused       Mode = iota // each step needs a key press
+	Playing                  // steps run automatically
+	Held                     // the cluster is stopped at a breakpoint
+	Ended                    // the script has finished
+	ScriptFailed             // the script has failed
+	Free                     // there is no script; statements come from the command line
 )
 
 // Node is the content of a node's card.
@@ -76,9 +75,9 @@ type Node struct {
 	// Services lists "oracle" (of timestamps) and "directory" (of ranges) if they are placed on the
 	// node.
 	Services    []string
-	StaleRoutes int          // number of stale entries in its cache of the directory
-	Draining    bool         // REMOVE NODE has begun
-	Clock       detail.Clock // the node's own, which may be skewed
+	StaleRoutes int   // number of stale entries in its cache of the directory
+	Draining    bool  // REMOVE NODE has begun
+	Clock       Clock // the node's own, which may be skewed
 
 	Roles       []Role
 	RolesHidden int   // the number of roles that Roles omits; likewise for keys and locks

@@ -6,7 +6,6 @@ import (
 
 	"conclave/explain/txntrace"
 	"conclave/explain/why"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/kvtext"
@@ -25,7 +24,7 @@ import (
 
 // account returns the account of the subject, or of the victim of a deadlock that the subject has
 // survived, or nil.
-func (p *painter) account() *why.Account { return detail.FactsOf(&p.s.Step).Account }
+func (p *painter) account() *why.Account { return p.s.Step.Facts.Account }
 
 // listsAccount reports whether the steps are listed in place of the results.
 func (p *painter) listsAccount() bool { return p.ui.state.ShowsSteps && p.account() != nil }

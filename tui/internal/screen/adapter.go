@@ -7,7 +7,6 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/sequence"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 )
 
@@ -17,9 +16,9 @@ import (
 // the screen may test a tone.
 
 // facts returns the facts of the scene: the driver's, or else those that its public fields imply.
-func (p *painter) facts() detail.Facts {
+func (p *painter) facts() scene.Facts {
 	s := p.s
-	facts := *detail.FactsOf(&s.Step)
+	facts := s.Step.Facts
 	if facts.IsFromDriver && isUpToDate(&facts, s) {
 		return facts
 	}
@@ -34,29 +33,29 @@ func (p *painter) facts() detail.Facts {
 
 // isUpToDate reports whether the facts still match the scene, whose lists a program may have
 // changed. Each of these lists of facts has one element for each element of a list in the scene.
-func isUpToDate(facts *detail.Facts, s *scene.Scene) bool {
+func isUpToDate(facts *scene.Facts, s *scene.Scene) bool {
 	matchesSaga := s.Saga == nil || len(facts.SagaStatus) == len(s.Saga.Steps)
 	matchesRaft := s.Raft == nil || len(facts.IsRejection) == len(s.Raft.Finished)
 	return matchesSaga && matchesRaft && len(facts.ResultStatus) == len(s.Step.Results)
 }
 
-var statusOfTone = map[diagram.Tone]detail.Status{
-	diagram.Good: detail.Succeeded, diagram.Doubt: detail.Unresolved, diagram.Bad: detail.Failed,
+var statusOfTone = map[diagram.Tone]scene.Status{
+	diagram.Good: scene.Succeeded, diagram.Doubt: scene.Unresolved, diagram.Bad: scene.Failed,
 }
 
-func inferStatuses(facts *detail.Facts, s *scene.Scene) {
+func inferStatuses(facts *scene.Facts, s *scene.Scene) {
 	facts.ResultStatus = nil
 	for _, r := range s.Step.Results {
 		facts.ResultStatus = append(facts.ResultStatus, statusOfTone[r.Tone])
 	}
-	facts.SessionStatus = make(map[string]detail.Status, len(s.Sessions))
+	facts.SessionStatus = make(map[string]scene.Status, len(s.Sessions))
 	for _, session := range s.Sessions {
 		facts.SessionStatus[session.Name] = statusOfTone[session.Tone]
 	}
 	facts.SagaStatus = nil
 	if s.Saga != nil {
 		if len(facts.SagaTexts) != len(s.Saga.Steps) {
-			facts.SagaTexts = make([]detail.SagaStepText, len(s.Saga.Steps))
+			facts.SagaTexts = make([]scene.SagaStepText, len(s.Saga.Steps))
 		}
 		for _, step := range s.Saga.Steps {
 			facts.SagaStatus = append(facts.SagaStatus, statusOfTone[step.Tone])
@@ -64,7 +63,7 @@ func inferStatuses(facts *detail.Facts, s *scene.Scene) {
 	}
 }
 
-func inferRejections(facts *detail.Facts, s *scene.Scene) {
+func inferRejections(facts *scene.Facts, s *scene.Scene) {
 	facts.IsRejection = nil
 	if s.Raft != nil {
 		for _, m := range s.Raft.Finished {
@@ -76,10 +75,10 @@ func inferRejections(facts *detail.Facts, s *scene.Scene) {
 // inferTail sets the tail, the latest events of the whole cluster for the sequence diagram, to the
 // messages that the step has finished. They have no sequence numbers, so they get the largest, and
 // follow all other events.
-func inferTail(facts *detail.Facts, s *scene.Scene) {
+func inferTail(facts *scene.Facts, s *scene.Scene) {
 	failures := map[string]sequence.Kind{
-		detail.Lost:    sequence.Lost,
-		detail.Refused: sequence.Refused,
+		scene.Lost:    sequence.Lost,
+		scene.Refused: sequence.Refused,
 	}
 	facts.Tail = new(sequence.Tail)
 	for _, m := range s.Network.Last {
@@ -96,22 +95,22 @@ func inferTail(facts *detail.Facts, s *scene.Scene) {
 // isHeartbeat reports whether a message is a Raft heartbeat. In another program's scene, any dim
 // one counts.
 func (p *painter) isHeartbeat(m *scene.Message) bool {
-	if detail.FactsOf(&p.s.Step).IsFromDriver {
+	if p.s.Step.Facts.IsFromDriver {
 		return m.Kind == view.MsgHeartbeat
 	}
 	return m.Tone == diagram.Dim
 }
 
 // nodeFacts returns the facts of a node: the driver's, or else those that its public fields imply.
-func (p *painter) nodeFacts(n *scene.Node) detail.NodeFacts {
-	if facts, isKnown := detail.FactsOf(&p.s.Step).Nodes[n.Name]; isKnown {
+func (p *painter) nodeFacts(n *scene.Node) scene.NodeFacts {
+	if facts, isKnown := p.s.Step.Facts.Nodes[n.Name]; isKnown {
 		return facts
 	}
 	// Nothing but a disk fault gives a running node the tone Doubt.
-	facts := detail.NodeFacts{HasDiskFault: n.State == view.NodeUp && n.Tone == diagram.Doubt}
+	facts := scene.NodeFacts{HasDiskFault: n.State == view.NodeUp && n.Tone == diagram.Doubt}
 	if phase := p.s.Step.Cards[n.Name].Phase; phase.Role != "" {
-		facts.Phases = []detail.RolePhase{{Role: phase.Role, State: phase.State, Tone: phase.Tone}}
-		facts.IsCoordinator = phase.Role == detail.Coordinator
+		facts.Phases = []scene.RolePhase{{Role: phase.Role, State: phase.State, Tone: phase.Tone}}
+		facts.IsCoordinator = phase.Role == scene.Coordinator
 	}
 	for _, r := range n.Roles {
 		// A role is dim until its transaction begins to commit.

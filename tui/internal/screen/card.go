@@ -5,25 +5,24 @@ import (
 	"slices"
 
 	"conclave/engine/view"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/keyfit"
 )
 
 // card is the box that shows one node. It is a column of the table (card_rows.go).
 type card struct {
-	detail.Card // the node's phase in the subject, and what the step has read there
-	node        *scene.Node
-	facts       detail.NodeFacts
-	keys        *keyfit.Set // of the whole scene
-	labels      []keyLabel  // those that fitKey has cut
+	scene.Card // the node's phase in the subject, and what the step has read there
+	node       *scene.Node
+	facts      scene.NodeFacts
+	keys       *keyfit.Set // of the whole scene
+	labels     []keyLabel  // those that fitKey has cut
 
 	cardColumns
 	isInStrip  bool   // its keys and records need only their brief wording
 	scrollNote string // counts the rows above and below, if the user has scrolled it
 
 	parts [numParts][]*entry // in the order in which they are drawn
-	marks []detail.Mark      // those of Step.Marks for which it has an entry
+	marks []scene.Mark       // those of Step.Marks for which it has an entry
 
 	checkpointEntry *entry // among those of the log, or nil
 
@@ -82,11 +81,11 @@ func (p *painter) nodeRank(i int) int {
 	switch {
 	case i == p.selectedNode():
 		return selected
-	case role == detail.Coordinator, p.isCoordinating(*n):
+	case role == scene.Coordinator, p.isCoordinating(*n):
 		return coordinator
 	case p.s.Caption == nil && p.isFaultyParticipant(n.Name):
 		return faulty
-	case role == detail.Participant:
+	case role == scene.Participant:
 		return participant
 	case placeInFocus >= 0 && slices.ContainsFunc(p.s.Nodes, isLiveCoordinator):
 		// The order of the focus changes with each message of a commit, but the cards must not.
@@ -105,7 +104,7 @@ func (p *painter) nodeRank(i int) int {
 // set to. While a statement plays, its first frame decides, so that the cards stay.
 func (p *painter) isFaultyParticipant(node string) bool {
 	s := cmp.Or(p.firstFrame(), p.s)
-	facts := detail.FactsOf(&s.Step).Nodes[node]
+	facts := s.Step.Facts.Nodes[node]
 	if facts.HasFailed || facts.Writes == nil {
 		return facts.HasFailed
 	}
@@ -119,7 +118,7 @@ func (p *painter) isCoordinating(n scene.Node) bool {
 	return slices.ContainsFunc(n.Roles, func(r scene.Role) bool {
 		isOpen := slices.Contains(p.nodeFacts(&n).OpenTxns, r.Txn)
 		isRelevant := n.State == view.NodeDown || slices.Contains(p.s.Step.Focus.Txns, r.Txn)
-		return r.Part == detail.Coordinator && !isOpen && isRelevant
+		return r.Part == scene.Coordinator && !isOpen && isRelevant
 	})
 }
 
@@ -132,7 +131,7 @@ func (p *painter) canShowMarks(height int) bool {
 	if p.s.Step.Marks == nil || hasChart || p.markedRows() > height {
 		return false
 	}
-	var shown []detail.Mark
+	var shown []scene.Mark
 	for _, c := range p.cards {
 		isCut := func(e *entry) bool { return e.isMarked() && c.isCut(e.wording(unlimited)) }
 		// Beside the Raft view, which may take the cards' rows, no mark on a card is sure to be
@@ -143,9 +142,9 @@ func (p *painter) canShowMarks(height int) bool {
 	}
 	// The rows are not divided yet, so this is an estimate.
 	diagramRows := max((height+boxBorders)/2, minRegionRows)
-	isHidden := func(m detail.Mark) bool {
+	isHidden := func(m scene.Mark) bool {
 		// Each message in flight takes a row.
-		if m.Kind == detail.MarkMessage {
+		if m.Kind == scene.MarkMessage {
 			return len(p.s.Network.Messages) > diagramRows
 		}
 		return !slices.Contains(shown, m)

@@ -8,7 +8,6 @@ import (
 
 	"conclave/engine/view"
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/keyfit"
@@ -251,15 +250,15 @@ func (p *painter) stateLabel(n *scene.Node) span {
 	case n.State == view.NodeDown:
 		return span{"DOWN", style.Bad}
 	case p.isInPartialCommit(n):
-		return span{detail.PartialCommit, style.Bad}
+		return span{scene.PartialCommit, style.Bad}
 	case p.isAloneOnSide(n):
 		return span{"ISOLATED", style.Doubt}
 	case isInDoubt(n) && p.s.Load == nil && p.s.Traffic == nil:
 		// Under load, this label would flicker.
 		return span{"IN DOUBT", style.Doubt}
-	case n.State == detail.Isolated && p.sideOf(n.Name) >= 0:
+	case n.State == scene.Isolated && p.sideOf(n.Name) >= 0:
 		// Other nodes are on the same side of the partition.
-		return span{detail.SideName(p.sideOf(n.Name)), style.Doubt}
+		return span{scene.SideName(p.sideOf(n.Name)), style.Doubt}
 	case n.State != view.NodeUp:
 		return span{strings.ToUpper(n.State), style.Doubt}
 	case p.nodeFacts(n).HasDiskFault:
@@ -280,11 +279,11 @@ func (p *painter) sideOf(node string) int {
 	})
 }
 
-// isAloneOnSide reports whether a partition cuts a node off from all others. detail.Isolated only
+// isAloneOnSide reports whether a partition cuts a node off from all others. scene.Isolated only
 // means from some.
 func (p *painter) isAloneOnSide(n *scene.Node) bool {
 	side := p.sideOf(n.Name)
-	return n.State == detail.Isolated && side >= 0 && len(p.s.Network.Cuts[side].Nodes) == 1
+	return n.State == scene.Isolated && side >= 0 && len(p.s.Network.Cuts[side].Nodes) == 1
 }
 
 func isInDoubt(n *scene.Node) bool {
@@ -332,7 +331,7 @@ func (p *painter) drawCardTitle(a canvas.Area, c *card) {
 		title.Text = longestFit(w, append(affix("· "+c.titleVerb(), c.keyWordings(), ""), "")...)
 	}
 	if c.facts.IsCoordinator && p.hasVotingBegun() && p.cardsShowSubject() {
-		title = span{longestFit(w, detail.Coordinator, "coord."), style.Text}
+		title = span{longestFit(w, scene.Coordinator, "coord."), style.Text}
 	} else if wordings := p.bufferTitles(c); wordings != nil {
 		title = span{longestFit(w, wordings...), style.Text}
 	}
@@ -355,8 +354,8 @@ func (p *painter) bufferTitles(c *card) []string {
 		return nil
 	}
 	list := strings.Join(txns, ", ")
-	titles := []string{"coordinates " + list, "coord. of " + list, detail.Coordinator, "coord."}
-	if n := c.node; n.Span != "" && n.Span != detail.Coordinator {
+	titles := []string{"coordinates " + list, "coord. of " + list, scene.Coordinator, "coord."}
+	if n := c.node; n.Span != "" && n.Span != scene.Coordinator {
 		long, short := c.keyTitles()
 		titles = slices.Insert(titles, 0, titles[0]+"; "+long, "coord.; "+long, titles[1]+"; "+short[1])
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/phrase"
 )
@@ -141,10 +141,10 @@ func cutValue(lines []spans, w int) spans {
 	if endsInNumber := strings.TrimRight(kept, digits) != kept; endsInNumber {
 		cut = last.cut(cut.width() - 1)
 	}
-	if detail.EndsInQuotes(earlier + cut.text()) {
+	if scene.EndsInQuotes(earlier + cut.text()) {
 		cut = last.cut(min(cut.width(), w-len(`"`)))
 	}
-	if detail.EndsInQuotes(earlier + cut.text()) {
+	if scene.EndsInQuotes(earlier + cut.text()) {
 		cut = append(cut, span{`"`, last[len(last)-1].Ink})
 	}
 	return cut
@@ -184,8 +184,8 @@ func (c *card) addUncounted(pt part, t topic, line ...span) *entry {
 
 // addMarkIfListed reports whether Step.Marks has the card's key, lock or record of that name, and
 // adds it to c.marks.
-func (p *painter) addMarkIfListed(c *card, kind detail.MarkKind, name string) bool {
-	mark := detail.Mark{Kind: kind, Node: c.node.Name, Name: name}
+func (p *painter) addMarkIfListed(c *card, kind scene.MarkKind, name string) bool {
+	mark := scene.Mark{Kind: kind, Node: c.node.Name, Name: name}
 	if !slices.Contains(p.s.Step.Marks, mark) {
 		return false
 	}

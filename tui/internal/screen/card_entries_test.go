@@ -10,7 +10,6 @@ import (
 	"conclave/engine/view"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 )
@@ -44,8 +43,8 @@ func levelsOf(p *painter, pt part) string {
 	return joinEach(p.cards[0].parts[pt], " ", func(e *entry) any { return int(e.level()) + 1 })
 }
 
-func markOf(kind detail.MarkKind, name string) detail.Mark {
-	return detail.Mark{Kind: kind, Node: "n1", Name: name}
+func markOf(kind scene.MarkKind, name string) scene.Mark {
+	return scene.Mark{Kind: kind, Node: "n1", Name: name}
 }
 
 var threeVersions = []scene.Version{{Value: "300", TS: 6}, {Value: "200", TS: 4}, {Value: "100", TS: 2}}
@@ -59,10 +58,10 @@ func TestLevelsOfKeys(t *testing.T) {
 	for i := range c.node.Keys {
 		c.node.Keys[i].Versions = threeVersions
 	}
-	p.s.Step.Marks = []detail.Mark{
-		markOf(detail.MarkKey, "l"), markOf(detail.MarkKey, "m"), markOf(detail.MarkLock, "a"), {Node: "n2", Name: "a"},
+	p.s.Step.Marks = []scene.Mark{
+		markOf(scene.MarkKey, "l"), markOf(scene.MarkKey, "m"), markOf(scene.MarkLock, "a"), {Node: "n2", Name: "a"},
 	}
-	c.facts.Writes = []detail.Write{{Key: "w"}, {Key: "x"}}
+	c.facts.Writes = []scene.Write{{Key: "w"}, {Key: "x"}}
 	// A table that replaces the marks lists the entries again.
 	for range 2 {
 		checkRule(t, "levels", levelsOf(p, versionsPart), "2 2 2 1 1 1 0 2 1")
@@ -94,9 +93,9 @@ func TestKeyShowsTheVersionsThatFit(t *testing.T) {
 		}
 		p, card := cardWith(c.w, scene.Node{Keys: []scene.Key{key}})
 		if c.has == "read" {
-			card.Reads = map[string]detail.Read{c.key: detail.Read(threeVersions[2])}
+			card.Reads = map[string]scene.Read{c.key: scene.Read(threeVersions[2])}
 		}
-		p.s.Step.Marks = []detail.Mark{markOf(detail.MarkKey, textIf(c.has == "mark", c.key))}
+		p.s.Step.Marks = []scene.Mark{markOf(scene.MarkKey, textIf(c.has == "mark", c.key))}
 		checkRule(t, c.rule, partOf(p, versionsPart, c.h), c.want)
 		checkRule(t, "painting leaves the scene alone", key.Versions, threeVersions)
 	}
@@ -120,7 +119,7 @@ func TestLockCellIsBlankOnlyWithoutLocks(t *testing.T) {
 func TestKeyKeepsEveryVersionThatWasRead(t *testing.T) {
 	versions := append([]scene.Version{{Value: "400", TS: 8}}, threeVersions...)
 	p, c := cardWith(34, scene.Node{Keys: []scene.Key{{Name: "k", Versions: versions}}})
-	c.facts.Reads = map[string][]detail.Read{"k": {detail.Read(versions[3]), detail.Read(versions[2])}}
+	c.facts.Reads = map[string][]scene.Read{"k": {scene.Read(versions[3]), scene.Read(versions[2])}}
 	checkRule(t, "one row", partOf(p, versionsPart, 1), "k=400 @8, …, 200 @4, 100 @2")
 }
 
@@ -164,7 +163,7 @@ func TestLevelsOfLogRecords(t *testing.T) {
 	checkRule(t, "or says so first", partOf(p, walPart, 1), "● ignored: END T5 (2)")
 	*c.node = scene.Node{Name: "n1", Log: logOf("5 5 ✗5")}
 	p.s.Saga = new(scene.Saga)
-	p.s.Step.Marks = []detail.Mark{markOf(detail.MarkRecord, "2"), markOf(detail.MarkRecord, "3")}
+	p.s.Step.Marks = []scene.Mark{markOf(scene.MarkRecord, "2"), markOf(scene.MarkRecord, "3")}
 	checkRule(t, "WAL lists no lost record", partOf(p, walPart, 1), "▶2 ● END T5 (2)")
 }
 
@@ -211,7 +210,7 @@ func TestCardListsItsLiveReplicas(t *testing.T) {
 }
 
 func TestNotesOfACard(t *testing.T) {
-	p, c := cardWith(12, scene.Node{State: detail.Isolated, Reason: "side A"})
+	p, c := cardWith(12, scene.Node{State: scene.Isolated, Reason: "side A"})
 	c.Unreachable = "unreachable"
 	p.s.Network.Cuts = []scene.Cut{{Nodes: []string{"n1", "n2"}}}
 	checkRule(t, "a node with peers", partOf(p, notesPart, 9), "side A")
@@ -220,13 +219,13 @@ func TestNotesOfACard(t *testing.T) {
 	checkRule(t, "the longest reason that fits", partOf(p, notesPart, 9), "unreachable|waits for|the|coordinator")
 
 	p, _ = cardWith(20, scene.Node{})
-	p.s.Step.Timers = []detail.Timer{{Node: "n1", Label: "inquiry", Deadline: time.Second}}
+	p.s.Step.Timers = []scene.Timer{{Node: "n1", Label: "inquiry", Deadline: time.Second}}
 	p.ui.Ahead = &Ahead{Now: time.Second, Part: 0.9}
 	checkRule(t, "a timer runs during an animation", partOf(p, notesPart, 1), "inquiry ━───── 100ms")
 	p.s.Now = 2 * time.Second
 	checkRule(t, "an overdue timer", strings.ContainsAny(partOf(p, notesPart, 1), "━-"), false)
 
-	for want, clock := range map[string]detail.Clock{
+	for want, clock := range map[string]scene.Clock{
 		"":                        {Rate: 90},
 		"rate 100%":               {Shown: true, Rate: 100},
 		"▸rate 110%":              {Shown: true, Rate: 110, Changed: true},
@@ -266,8 +265,8 @@ func TestLocksShareARowOnlyIfTheyAreAlike(t *testing.T) {
 		{"a row keeps the end of its key", []scene.Lock{intent("bank/all/accounts/17", view.LockIntent)}, 1, "…counts/17 held by T1"},
 	} {
 		p, card := cardWith(22, scene.Node{Locks: c.locks})
-		p.s.Step.Marks = []detail.Mark{markOf(detail.MarkLock, "m")}
-		card.WaiterModes = map[detail.Waiter]string{{Txn: "T3", Key: "q"}: "S"}
+		p.s.Step.Marks = []scene.Mark{markOf(scene.MarkLock, "m")}
+		card.WaiterModes = map[scene.Waiter]string{{Txn: "T3", Key: "q"}: "S"}
 		checkRule(t, c.rule, partOf(p, locksPart, c.h), c.want)
 	}
 }
@@ -285,14 +284,14 @@ func TestLevelsOfOtherTransactions(t *testing.T) {
 }
 
 func TestPhasesOfTheSubject(t *testing.T) {
-	const coord, part = detail.Coordinator, detail.Participant
-	voted := detail.RolePhase{Role: part, State: detail.StatePrepared, HasVoted: true}
-	as := func(role, state string) detail.RolePhase { return detail.RolePhase{Role: role, State: state} }
-	both := []detail.RolePhase{voted, as(coord, detail.StateCommitted)}
+	const coord, part = scene.Coordinator, scene.Participant
+	voted := scene.RolePhase{Role: part, State: scene.StatePrepared, HasVoted: true}
+	as := func(role, state string) scene.RolePhase { return scene.RolePhase{Role: role, State: state} }
+	both := []scene.RolePhase{voted, as(coord, scene.StateCommitted)}
 	blocked := scene.Role{Txn: 1, Part: part, InDoubt: true, Stage: "blocked", Detail: "in doubt 4ms, blocked"}
 	open := scene.Role{Txn: 1, Part: coord, Phase: "open, snapshot @1", Unsent: "a=1 b=2 c=3"}
 	for _, c := range []struct {
-		phases []detail.RolePhase
+		phases []scene.RolePhase
 		role   scene.Role
 		w, h   int
 		want   string
@@ -305,19 +304,19 @@ func TestPhasesOfTheSubject(t *testing.T) {
 		{both[:1], blocked, 21, 2, "T1 voted yes, blocked"},
 		{both[:1], blocked, 32, 2, "T1 participant, voted yes|in doubt 4ms, blocked"},
 		{both[:1], scene.Role{Txn: 1, Part: part, Phase: "primary lock", Detail: "ttl 3s", IsLock: true}, 21, 2, "T1 voted yes|primary lock, ttl 3s"},
-		{[]detail.RolePhase{{Role: part, State: detail.StateCommitted, IsPrimary: true}}, scene.Role{}, 21, 2, "T1 primary committed"},
-		{[]detail.RolePhase{{Role: part, State: detail.StateCommitted, IsPrimary: true}}, scene.Role{}, 15, 2, "T1 committed|as primary"},
-		{[]detail.RolePhase{as(part, detail.StatePrepared)}, scene.Role{}, 21, 2, "T1 prepared"},
-		{[]detail.RolePhase{as(part, detail.StateNoRecord)}, scene.Role{}, 21, 2, "T1 has not voted"},
-		{[]detail.RolePhase{as(detail.Replica, detail.StateCommitted)}, scene.Role{}, 21, 2, "T1 replica, committed"},
-		{[]detail.RolePhase{as(detail.OnDisk, "PRECOMMITTED")}, scene.Role{}, 21, 2, "T1 disk: PRECOMMITTED"},
-		{[]detail.RolePhase{as(coord, "votes 1/2")}, scene.Role{Txn: 1, Part: coord, Phase: "votes 1/2", Detail: "waits for n3", IsVoting: true},
+		{[]scene.RolePhase{{Role: part, State: scene.StateCommitted, IsPrimary: true}}, scene.Role{}, 21, 2, "T1 primary committed"},
+		{[]scene.RolePhase{{Role: part, State: scene.StateCommitted, IsPrimary: true}}, scene.Role{}, 15, 2, "T1 committed|as primary"},
+		{[]scene.RolePhase{as(part, scene.StatePrepared)}, scene.Role{}, 21, 2, "T1 prepared"},
+		{[]scene.RolePhase{as(part, scene.StateNoRecord)}, scene.Role{}, 21, 2, "T1 has not voted"},
+		{[]scene.RolePhase{as(scene.Replica, scene.StateCommitted)}, scene.Role{}, 21, 2, "T1 replica, committed"},
+		{[]scene.RolePhase{as(scene.OnDisk, "PRECOMMITTED")}, scene.Role{}, 21, 2, "T1 disk: PRECOMMITTED"},
+		{[]scene.RolePhase{as(coord, "votes 1/2")}, scene.Role{Txn: 1, Part: coord, Phase: "votes 1/2", Detail: "waits for n3", IsVoting: true},
 			21, 2, "T1 counting votes 1/2|waits for n3"},
-		{[]detail.RolePhase{as(coord, detail.StateActive)}, open, 21, 2, "T1 open, snapshot @1|buffered a=1 b=2 c=3"},
-		{[]detail.RolePhase{as(coord, detail.StateActive)}, open, 18, 2, "T1 buffered a=1|b=2 c=3"},
+		{[]scene.RolePhase{as(coord, scene.StateActive)}, open, 21, 2, "T1 open, snapshot @1|buffered a=1 b=2 c=3"},
+		{[]scene.RolePhase{as(coord, scene.StateActive)}, open, 18, 2, "T1 buffered a=1|b=2 c=3"},
 	} {
 		p, card := cardWith(c.w, scene.Node{Roles: []scene.Role{c.role}[:min(c.role.Txn, 1)]})
-		detail.FactsOf(&p.s.Step).HasVotingBegun = true
+		p.s.Step.Facts.HasVotingBegun = true
 		card.facts.Phases = c.phases
 		card.isWide = c.w > 30
 		checkRule(t, fmt.Sprint(c.phases, c.w), partOf(p, phasePart, c.h), c.want)

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"conclave/engine/view"
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/phrase"
 )
@@ -32,7 +32,7 @@ func (p *painter) lockGroups(c *card) (groups []lockGroup) {
 		if slices.Contains(p.s.Step.Focus.Keys, key) && p.s.Caption != nil {
 			g.topic = topicLock
 		}
-		if p.addMarkIfListed(c, detail.MarkLock, key) {
+		if p.addMarkIfListed(c, scene.MarkLock, key) {
 			g.topic = topicMarked
 		}
 		// Every holder lists the whole queue, by IDs such as "T3".
@@ -42,7 +42,7 @@ func (p *painter) lockGroups(c *card) (groups []lockGroup) {
 			}
 			name := p.s.Step.NameOfID(txn)
 			g.waiters = append(g.waiters, name)
-			if mode := c.WaiterModes[detail.Waiter{Txn: txn, Key: key}]; mode != "" {
+			if mode := c.WaiterModes[scene.Waiter{Txn: txn, Key: key}]; mode != "" {
 				name += " (" + mode + ")"
 			}
 			g.requests = append(g.requests, name)

@@ -9,7 +9,6 @@ import (
 
 	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/keyfit"
@@ -155,8 +154,8 @@ func hasDetailWorthARow(r *scene.Record) bool {
 // logColumnsOf returns the columns of a card's log. A narrow card does not align its records, and
 // numbers them only if they are marked.
 func (p *painter) logColumnsOf(c *card) logColumns {
-	isOwnRecord := func(m detail.Mark) bool {
-		return m.Kind == detail.MarkRecord && m.Node == c.node.Name
+	isOwnRecord := func(m scene.Mark) bool {
+		return m.Kind == scene.MarkRecord && m.Node == c.node.Name
 	}
 	switch {
 	case c.isWide:
@@ -175,7 +174,7 @@ func (p *painter) topicOfRecord(c *card, i int, lastWriter uint64) topic {
 	mayBeListed := p.s.Step.Marks != nil && !r.Lost
 	isOfLastWrite := r.Txn != 0 && r.Txn == lastWriter && p.showsLastWrites()
 	switch {
-	case mayBeListed && p.addMarkIfListed(c, detail.MarkRecord, fmt.Sprint(r.LSN)):
+	case mayBeListed && p.addMarkIfListed(c, scene.MarkRecord, fmt.Sprint(r.LSN)):
 		return topicMarked
 	case !p.cardsShowSubject():
 		return topicOlderRecord

@@ -10,7 +10,7 @@ import (
 	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
 	"conclave/explain/rafttable"
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/ascii"
 	"conclave/util/text/phrase"
@@ -22,7 +22,7 @@ import (
 // raftRoles gives the label of each Raft role. Followers are dim, so that leaders and problems
 // stand out.
 var raftRoles = map[string]span{
-	view.RoleLeader: {"LEADER", style.Good}, detail.StaleLeader: {"STALE", style.Doubt},
+	view.RoleLeader: {"LEADER", style.Good}, scene.StaleLeader: {"STALE", style.Doubt},
 	view.RoleFollower: {"follower", style.Dim}, view.RoleCandidate: {"CANDIDATE", style.Doubt},
 	view.RoleLearner: {"learner", style.Text}, view.RolePreCandidate: {"PRE-CANDIDATE", style.Doubt},
 }
@@ -178,18 +178,18 @@ func (p *painter) describeFault(c *card) string {
 		return n.Reason
 	case p.isAloneOnSide(n):
 		return c.Unreachable
-	case p.stateLabel(n).Text == detail.SideName(side):
+	case p.stateLabel(n).Text == scene.SideName(side):
 		// The card's title names the side.
 		return longestFit(c.textWidth, n.Reason, c.Unreachable)
 	}
 	members := strings.Join(p.s.Network.Cuts[side].Nodes, ", ")
-	return longestFit(c.textWidth, n.Reason, detail.SideName(side)+": "+members, detail.SideName(side))
+	return longestFit(c.textWidth, n.Reason, scene.SideName(side)+": "+members, scene.SideName(side))
 }
 
 // addTimer adds the countdown of the node's earliest timer: "vote timeout ━━━━──── 600ms".
 func (p *painter) addTimer(c *card) {
 	timers := p.s.Step.Timers
-	i := slices.IndexFunc(timers, func(t detail.Timer) bool { return t.Node == c.node.Name })
+	i := slices.IndexFunc(timers, func(t scene.Timer) bool { return t.Node == c.node.Name })
 	if i < 0 {
 		return
 	}

@@ -8,7 +8,6 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/recordtext"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/phrase"
@@ -21,7 +20,7 @@ import (
 //     "coordinator" or "participant", its Phase a text such as "votes 1/2", and its Detail one such
 //     as "waits for n3". Only a participant in doubt has a Stage, its step in the termination
 //     protocol, such as "asks n3".
-//   - A detail.RolePhase exists only for the subject, and remains after the node has forgotten it.
+//   - A scene.RolePhase exists only for the subject, and remains after the node has forgotten it.
 //     For a node that is down, its Role is OnDisk, and its State is the type of the subject's last
 //     record there. The Role is Replica if the node is only a Raft follower of a range that the
 //     subject uses.
@@ -33,7 +32,7 @@ import (
 func (p *painter) subject() uint64 { return p.s.Step.Subject }
 
 // hasVotingBegun reports whether the subject has begun a commit in which its participants vote.
-func (p *painter) hasVotingBegun() bool { return detail.FactsOf(&p.s.Step).HasVotingBegun }
+func (p *painter) hasVotingBegun() bool { return p.s.Step.Facts.HasVotingBegun }
 
 func (p *painter) isInFocus(txn uint64) bool {
 	return txn != 0 && (txn == p.subject() || slices.Contains(p.s.Step.Focus.Txns, txn))
@@ -64,45 +63,45 @@ func (p *painter) bandInk(t diagram.Tone) style.Ink {
 // stateWords has the wordings of some states, longest first. A card writes the others in lower
 // case.
 var stateWords = map[string][]string{
-	detail.StateWaiting:      {"waits for a lock", "waits"},
-	detail.StateUnknown:      {"outcome unknown", "unknown"},
-	detail.StateReadOnly:     {"done, only read", "only read"},
-	detail.StateNoRecord:     {"not known here", "not known"},
-	detail.StatePartial:      {"partial commit", "partial"},
-	recordtext.Prewrite:      {"prewritten"},
-	detail.StatePrepared:     {"prepared"},
-	detail.StatePrecommitted: {"precommitted"},
-	detail.StateActive:       {"open"},
+	scene.StateWaiting:      {"waits for a lock", "waits"},
+	scene.StateUnknown:      {"outcome unknown", "unknown"},
+	scene.StateReadOnly:     {"done, only read", "only read"},
+	scene.StateNoRecord:     {"not known here", "not known"},
+	scene.StatePartial:      {"partial commit", "partial"},
+	recordtext.Prewrite:     {"prewritten"},
+	scene.StatePrepared:     {"prepared"},
+	scene.StatePrecommitted: {"precommitted"},
+	scene.StateActive:       {"open"},
 }
 
 // phaseWords returns the wordings of a node's phase, longest first. role is zero if the node has
 // forgotten the subject. A coordinator decides and a participant votes, so a node's two phases do
 // not seem to conflict.
-func (p *painter) phaseWords(phase detail.RolePhase, role scene.Role) []string {
-	isCoordinator := phase.Role == detail.Coordinator
+func (p *painter) phaseWords(phase scene.RolePhase, role scene.Role) []string {
+	isCoordinator := phase.Role == scene.Coordinator
 	// Only in a commit without votes is a coordinator's state COMMITTING. Its role then says merely
 	// "one phase".
-	commitsWithoutVotes := phase.State == detail.StateCommitting
+	commitsWithoutVotes := phase.State == scene.StateCommitting
 	switch {
-	case phase.Role == detail.OnDisk:
+	case phase.Role == scene.OnDisk:
 		return []string{"on disk: " + phase.State, "disk: " + phase.State, phase.State}
-	case phase.State == detail.StatePrepared && phase.HasVoted:
+	case phase.State == scene.StatePrepared && phase.HasVoted:
 		return []string{"voted yes", "prepared"}
-	case phase.State == detail.StateNoRecord && p.hasVotingBegun() && !phase.HasVoted:
+	case phase.State == scene.StateNoRecord && p.hasVotingBegun() && !phase.HasVoted:
 		return []string{"has not voted", "not voted"}
-	case isCoordinator && phase.State == detail.StateCommitted && p.hasVotingBegun():
+	case isCoordinator && phase.State == scene.StateCommitted && p.hasVotingBegun():
 		return []string{"decided: commit", "chose commit", "commits"}
 	case phase.IsPresumed:
 		return []string{"presumes abort", "aborts"}
 	case phase.IsLearned:
 		return []string{"learned: abort", "aborts"}
-	case isCoordinator && phase.State == detail.StateAborted && p.hasVotingBegun():
+	case isCoordinator && phase.State == scene.StateAborted && p.hasVotingBegun():
 		return []string{"decided: abort", "chose abort", "aborts"}
-	case phase.State == detail.StateWaiting:
+	case phase.State == scene.StateWaiting:
 		return p.waitWords(role.Txn)
 	case role.IsVoting:
 		return []string{"counting " + role.Phase, role.Phase}
-	case isCoordinator && phase.State == detail.StateActive:
+	case isCoordinator && phase.State == scene.StateActive:
 		return []string{cmp.Or(role.Phase, "open")}
 	case stateWords[phase.State] != nil:
 		return stateWords[phase.State]
@@ -140,9 +139,9 @@ func (p *painter) addPhases(c *card) {
 		if wordings := stateWords[role.Phase]; wordings != nil {
 			words = wordings[0]
 		}
-		voter := detail.Voter{Node: n.Name, Txn: role.Txn}
-		isPrepared := role.Part == detail.Participant && role.Phase == detail.StatePrepared
-		if isPrepared && detail.FactsOf(&p.s.Step).HasVotedYes[voter] {
+		voter := scene.Voter{Node: n.Name, Txn: role.Txn}
+		isPrepared := role.Part == scene.Participant && role.Phase == scene.StatePrepared
+		if isPrepared && p.s.Step.Facts.HasVotedYes[voter] {
 			words = "voted yes"
 		}
 		more := phaseDetail{c.fitKeysIn(role.Detail), topicPhaseDetail}
@@ -172,14 +171,14 @@ func namesSnapshot(role scene.Role) bool { return strings.Contains(role.Phase, "
 func (p *painter) waitWords(txn uint64) []string {
 	for _, n := range p.s.Nodes {
 		for _, l := range n.Locks {
-			waiter := detail.Waiter{Txn: phrase.Txn(txn), Key: l.Key}
-			if p.s.Step.Cards[n.Name].WaiterModes[waiter] == detail.SnapshotRead {
+			waiter := scene.Waiter{Txn: phrase.Txn(txn), Key: l.Key}
+			if p.s.Step.Cards[n.Name].WaiterModes[waiter] == scene.SnapshotRead {
 				waits := "waits for " + p.s.Step.TxnName(l.Holder)
 				return []string{waits + "'s outcome", waits, "waits"}
 			}
 		}
 	}
-	return stateWords[detail.StateWaiting]
+	return stateWords[scene.StateWaiting]
 }
 
 // isWaiter reports whether a transaction is in the queue of a lock on any node.
@@ -252,10 +251,10 @@ type phaseDetail struct {
 }
 
 // phaseDetail returns the line that follows a node's phase in the subject.
-func (p *painter) phaseDetail(c *card, phase detail.RolePhase, role scene.Role) phaseDetail {
+func (p *painter) phaseDetail(c *card, phase scene.RolePhase, role scene.Role) phaseDetail {
 	const indent = 1
 	w := c.textWidth - indent
-	isAbortedParticipant := phase.Role == detail.Participant && phase.State == detail.StateAborted
+	isAbortedParticipant := phase.Role == scene.Participant && phase.State == scene.StateAborted
 	isLogged := func(typ string) bool {
 		return slices.ContainsFunc(c.node.Log, func(r scene.Record) bool {
 			return r.Txn == p.subject() && r.Type == typ
@@ -281,9 +280,9 @@ func (p *painter) phaseDetail(c *card, phase detail.RolePhase, role scene.Role) 
 	case role.Unsent != "":
 		// The buffered writes need this line more than the texts below.
 		return phaseDetail{}
-	case phase.HasVoted && phase.State == detail.StatePrepared:
+	case phase.HasVoted && phase.State == scene.StatePrepared:
 		return phaseDetail{longestFit(w, "awaits the decision", "awaits outcome"), topicExtraWords}
-	case phase.Role == detail.Coordinator && !isRoleNamed:
+	case phase.Role == scene.Coordinator && !isRoleNamed:
 		return phaseDetail{"as coordinator", topicExtraWords}
 	}
 	return phaseDetail{}
@@ -303,7 +302,7 @@ func (p *painter) addPhase(
 	phase := span{words, ink}
 	brief := span{"open", ink}
 	isOpen := slices.Contains(c.facts.OpenTxns, role.Txn)
-	coordinatesOpenTxn := isOpen && role.Part == detail.Coordinator
+	coordinatesOpenTxn := isOpen && role.Part == scene.Coordinator
 	if coordinatesOpenTxn && p.isWaiter(role.Txn) {
 		free := c.textWidth - phrase.Width(txn.Text)
 		phase = span{longestFit(free, p.waitWords(role.Txn)...), style.Doubt}
@@ -318,7 +317,7 @@ func (p *painter) addPhase(
 	}
 	// Even a narrow card says "replica", because a phase without a role reads as that of a
 	// participant.
-	if (c.isWide && role.Part != detail.OnDisk) || role.Part == detail.Replica {
+	if (c.isWide && role.Part != scene.OnDisk) || role.Part == scene.Replica {
 		part = span{role.Part + ", ", style.Dim}
 	}
 	first := firstFit(c.textWidth,

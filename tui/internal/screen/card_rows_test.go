@@ -14,7 +14,6 @@ import (
 	"conclave/repl/load"
 	"conclave/repl/session/traffic"
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 )
@@ -118,7 +117,7 @@ func TestSelectedCardIsEnlarged(t *testing.T) {
 // The focus is on T1, and on n3 and then n2.
 func TestClaimsOfNodesToACard(t *testing.T) {
 	coordinates := func(txn uint64, tone diagram.Tone) []scene.Role {
-		return []scene.Role{{Txn: 1, Part: detail.Participant}, {Txn: txn, Part: detail.Coordinator, Tone: tone}}
+		return []scene.Role{{Txn: 1, Part: scene.Participant}, {Txn: txn, Part: scene.Coordinator, Tone: tone}}
 	}
 	for _, c := range []struct {
 		rule, phase string
@@ -127,10 +126,10 @@ func TestClaimsOfNodesToACard(t *testing.T) {
 		want        string // from the strongest claim to the weakest
 	}{
 		{rule: "the focus", want: "n3 n2 n1"},
-		{rule: "a participant", phase: detail.Participant, want: "n1 n3 n2"},
-		{rule: "a replica", phase: detail.Replica, want: "n3 n2 n1"},
-		{rule: "a caption overrides a participant", phase: detail.Participant, caption: []string{""}, want: "n3 n2 n1"},
-		{rule: "and a coordinator", phase: detail.Coordinator, caption: []string{""}, want: "n3 n2 n1"},
+		{rule: "a participant", phase: scene.Participant, want: "n1 n3 n2"},
+		{rule: "a replica", phase: scene.Replica, want: "n3 n2 n1"},
+		{rule: "a caption overrides a participant", phase: scene.Participant, caption: []string{""}, want: "n3 n2 n1"},
+		{rule: "and a coordinator", phase: scene.Coordinator, caption: []string{""}, want: "n3 n2 n1"},
 		{rule: "the cards stay during a commit", n1: scene.Node{Roles: coordinates(1, diagram.Plain)}, caption: []string{""}, want: "n1 n2 n3"},
 		{rule: "an open transaction", n1: scene.Node{Roles: coordinates(1, diagram.Dim)}, want: "n3 n2 n1"},
 		{rule: "another commit", n1: scene.Node{Roles: coordinates(2, diagram.Plain)}, want: "n3 n2 n1"},
@@ -142,13 +141,13 @@ func TestClaimsOfNodesToACard(t *testing.T) {
 		s.Caption = c.caption
 		s.Step.Focus.Txns = []uint64{7, 1}
 		s.Step.Focus.Nodes = []string{"n3", "n2"}
-		s.Step.Cards["n1"] = detail.Card{Phase: detail.Phase{Role: c.phase}}
+		s.Step.Cards["n1"] = scene.Card{Phase: scene.Phase{Role: c.phase}}
 		checkRule(t, c.rule, nodesByClaim(s), c.want)
 	}
 	s := sceneOf(4)
 	s.Nodes[1].Keys = make([]scene.Key, 1)
 	s.Nodes[2].Roles = make([]scene.Role, 1)
-	s.Nodes[3].State = detail.Isolated
+	s.Nodes[3].State = scene.Isolated
 	checkRule(t, "roles and faults precede data", nodesByClaim(s), "n3 n4 n2 n1")
 }
 
@@ -181,7 +180,7 @@ func TestTableIsReplacedOnlyIfAllItsRowsAreShown(t *testing.T) {
 		s.Nodes[0].Keys = []scene.Key{{Name: "a", Versions: threeVersions}}
 		s.Nodes[0].Log = logOf("1")
 		s.Network.Messages = []scene.Message{{ID: 4, From: "n1", To: "n2"}, {ID: 5, From: "n1", To: "n2"}}
-		s.Step.Marks = []detail.Mark{markOf(detail.MarkKey, "a"), markOf(detail.MarkRecord, "1"), {Kind: detail.MarkMessage, Name: "m5"}}
+		s.Step.Marks = []scene.Mark{markOf(scene.MarkKey, "a"), markOf(scene.MarkRecord, "1"), {Kind: scene.MarkMessage, Name: "m5"}}
 		s.Step.Tables = tableOf(1)
 		change(s)
 		text := painted(s, new(UI), 80, 24).c.Text()
@@ -194,15 +193,15 @@ func TestTableIsReplacedOnlyIfAllItsRowsAreShown(t *testing.T) {
 
 func TestBordersOfAPartialCommitInAPartition(t *testing.T) {
 	s := sceneOf(6)
-	detail.FactsOf(&s.Step).Account = accountOf()
-	detail.FactsOf(&s.Step).Account.State = txntrace.Split
+	s.Step.Facts.Account = accountOf()
+	s.Step.Facts.Account.State = txntrace.Split
 	s.Network.Cuts = []scene.Cut{{Nodes: []string{"n2"}}, {Nodes: []string{"n1", "n3", "n4", "n5", "n6"}}}
-	for i, role := range []string{detail.OnDisk, detail.Participant, detail.Coordinator} {
-		s.Step.Cards[s.Nodes[i].Name] = detail.Card{Phase: detail.Phase{Role: role}}
+	for i, role := range []string{scene.OnDisk, scene.Participant, scene.Coordinator} {
+		s.Step.Cards[s.Nodes[i].Name] = scene.Card{Phase: scene.Phase{Role: role}}
 	}
 	s.Nodes[0].State = view.NodeDown
-	s.Nodes[1].State = detail.Isolated
-	s.Nodes[3] = scene.Node{Name: "n4", State: detail.Isolated, Tone: diagram.Doubt}
+	s.Nodes[1].State = scene.Isolated
+	s.Nodes[3] = scene.Node{Name: "n4", State: scene.Isolated, Tone: diagram.Doubt}
 	s.Nodes[4].Tone = diagram.Doubt
 	s.Step.Focus.Nodes = []string{"n1", "n6"}
 	p := painted(s, new(UI), 150, 24)
@@ -215,7 +214,7 @@ func TestBordersOfAPartialCommitInAPartition(t *testing.T) {
 	s.Load = new(load.Report)
 	s.Nodes[5].Roles = []scene.Role{{InDoubt: true}}
 	checkRule(t, "doubt during a LOAD", p.stateLabel(&s.Nodes[5]).Text, "up")
-	checkRule(t, "sides after Z", detail.SideName(25)+", "+detail.SideName(26), "side Z, side 27")
+	checkRule(t, "sides after Z", scene.SideName(25)+", "+scene.SideName(26), "side Z, side 27")
 }
 
 func TestTitleHasTheLongestRangeThatFits(t *testing.T) {
@@ -227,7 +226,7 @@ func TestTitleHasTheLongestRangeThatFits(t *testing.T) {
 	}
 	c.facts.IsCoordinator = true
 	checkRule(t, "a commit without votes", title(25), "n1 keys before j up")
-	detail.FactsOf(&p.s.Step).HasVotingBegun = true
+	p.s.Step.Facts.HasVotingBegun = true
 	checkRule(t, "a commit with votes", title(23)+"|"+title(22), "n1 coordinator up|n1 coord. up")
 }
 
@@ -240,8 +239,8 @@ func TestStripSaysLessAsItsRoomShrinks(t *testing.T) {
 	})
 	c.isInStrip = true
 	item := func(state string, numSteps int) string {
-		c.Phase = detail.Phase{Role: detail.Participant, State: state}
-		c.facts.Phases = []detail.RolePhase{{Role: detail.Participant, State: state}}
+		c.Phase = scene.Phase{Role: scene.Participant, State: state}
+		c.facts.Phases = []scene.RolePhase{{Role: scene.Participant, State: state}}
 		p.addEntries(c)
 		var selection stripLimits
 		for _, step := range stripPriorities[:numSteps] {
@@ -254,18 +253,18 @@ func TestStripSaysLessAsItsRoomShrinks(t *testing.T) {
 		4: "n1 up; T1 committed; a=300 @6; k=7 uncommitted; ORACLE …",
 		7: "n1 up; T1 committed; a=300 @6; k=7 uncommitted; k held by T2; ● END T1; ORACLE",
 	} {
-		checkRule(t, fmt.Sprint(numSteps, " steps"), item(detail.StateCommitted, numSteps), want)
+		checkRule(t, fmt.Sprint(numSteps, " steps"), item(scene.StateCommitted, numSteps), want)
 	}
 	for state, want := range map[string]string{
-		detail.StateHeuristicAbort: "n1 ✗ …", detail.StateActive: "n1 …", detail.StatePrepared: "n1 ? …",
+		scene.StateHeuristicAbort: "n1 ✗ …", scene.StateActive: "n1 …", scene.StatePrepared: "n1 ? …",
 	} {
 		checkRule(t, state, item(state, 0), want)
 	}
 	c.node.Roles = []scene.Role{{InDoubt: true}}
-	checkRule(t, "doubt is said once", item(detail.StatePrepared, 1), "n1 IN DOUBT …")
+	checkRule(t, "doubt is said once", item(scene.StatePrepared, 1), "n1 IN DOUBT …")
 	c.node.Roles = nil
 	p.s.Saga = new(scene.Saga)
-	checkRule(t, "a saga has no phases", item(detail.StatePrepared, 0)+"|"+item(detail.StatePrepared, 1), "n1 …|n1 up …")
+	checkRule(t, "a saga has no phases", item(scene.StatePrepared, 0)+"|"+item(scene.StatePrepared, 1), "n1 …|n1 up …")
 
 	for w := 20; w <= 40; w++ {
 		p := painterOf(sceneOf(9), new(UI))

@@ -3,7 +3,6 @@ package screen
 import (
 	"slices"
 
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/layout"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
@@ -68,7 +67,7 @@ func (p *painter) numCards() int {
 	// The cards narrow so that each node of the commit has one, except with replication, which
 	// involves most nodes.
 	numInvolved := 0
-	for _, facts := range detail.FactsOf(&p.s.Step).Nodes {
+	for _, facts := range p.s.Step.Facts.Nodes {
 		isParticipant := facts.Writes != nil
 		if (facts.IsCoordinator || isParticipant) && p.s.Groups == nil {
 			numInvolved++

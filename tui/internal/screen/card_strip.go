@@ -3,7 +3,7 @@ package screen
 import (
 	"conclave/engine/view"
 	"conclave/explain/recordtext"
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/phrase"
 )
@@ -142,8 +142,8 @@ func (p *painter) stripItem(c *card, limits stripLimits, room int) spans {
 
 // stateSymbols has the symbols of the phases that the strip shows even if it has no room for words.
 var stateSymbols = map[string]string{
-	detail.StateCommitted: "✓", detail.StateHeuristicCommit: "✓",
-	detail.StateAborted: "✗", detail.StateHeuristicAbort: "✗", detail.StatePartial: "✗",
-	detail.StatePrepared: "?", detail.StatePrecommitted: "?",
-	recordtext.Prewrite: "?", detail.StateUnknown: "?",
+	scene.StateCommitted: "✓", scene.StateHeuristicCommit: "✓",
+	scene.StateAborted: "✗", scene.StateHeuristicAbort: "✗", scene.StatePartial: "✗",
+	scene.StatePrepared: "?", scene.StatePrecommitted: "?",
+	recordtext.Prewrite: "?", scene.StateUnknown: "?",
 }

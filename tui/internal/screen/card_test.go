@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"conclave/engine/view"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 )
 
@@ -36,7 +35,7 @@ func randomCards(r *rand.Rand, numNodes int) (s *scene.Scene, cards []*randomCar
 	s.Step.TxnNames = map[uint64]string{1: "T7", 4: "T8"}
 	for i := range s.Nodes {
 		c := &randomCard{Node: &s.Nodes[i], r: r, s: s}
-		s.Step.Cards[c.Name] = detail.Card{Reads: map[string]detail.Read{}, WaiterModes: map[detail.Waiter]string{}}
+		s.Step.Cards[c.Name] = scene.Card{Reads: map[string]scene.Read{}, WaiterModes: map[scene.Waiter]string{}}
 		c.addRoles()
 		c.addKeys()
 		c.addLocks()
@@ -57,7 +56,7 @@ func (c *randomCard) addKeys() {
 			value := cmp.Or(textIf(v.Deleted, "(deleted)"), v.Value)
 			chain = append(chain, fmt.Sprint(textIf(age == 1, "was "), value, textIf(age == 0, " committed"), " @", v.TS))
 			if age == read {
-				c.s.Step.Cards[c.Name].Reads[k.Name] = detail.Read(v)
+				c.s.Step.Cards[c.Name].Reads[k.Name] = scene.Read(v)
 				chain[age] += " (read)"
 			}
 			k.Versions = append(k.Versions, v)
@@ -83,7 +82,7 @@ func (c *randomCard) addLocks() {
 		var requests, names []string
 		for _, txn := range l.Waiters {
 			mode := pick(c.r, "S", "X")
-			c.s.Step.Cards[c.Name].WaiterModes[detail.Waiter{Txn: txn, Key: l.Key}] = mode
+			c.s.Step.Cards[c.Name].WaiterModes[scene.Waiter{Txn: txn, Key: l.Key}] = mode
 			requests = append(requests, strings.ReplaceAll(txn, "T4", "T8")+" ("+mode+")")
 		}
 		// Keys with the same holders would share a row.
@@ -108,7 +107,7 @@ func (c *randomCard) addRoles() {
 	c.RolesHidden = c.r.IntN(3)
 	for _, i := range c.r.Perm(c.r.IntN(4)) {
 		role := scene.Role{
-			Txn: uint64(20 + i), Part: pick(c.r, detail.Coordinator, detail.Participant), Phase: "PREPARED",
+			Txn: uint64(20 + i), Part: pick(c.r, scene.Coordinator, scene.Participant), Phase: "PREPARED",
 			Detail: pick(c.r, "", "asks n3"), InDoubt: c.sometimes(), Changed: c.sometimes(),
 		}
 		c.Roles = append(c.Roles, role)
@@ -199,7 +198,7 @@ func TestStripHasTheNodesWithoutCards(t *testing.T) {
 		byClaim := r.Perm(9)
 		node := func(i int) *scene.Node { return &s.Nodes[byClaim[i]] }
 		ui := &UI{Focus: Focus{Item: byClaim[0]}, state: State{isCardSelected: true}}
-		s.Step.Cards[node(1).Name] = detail.Card{Phase: detail.Phase{Role: detail.Coordinator}}
+		s.Step.Cards[node(1).Name] = scene.Card{Phase: scene.Phase{Role: scene.Coordinator}}
 		s.Step.Focus.Nodes = []string{node(2).Name, node(3).Name}
 		node(4).State = view.NodeDown
 		node(5).Keys = []scene.Key{{Name: "a", Versions: []scene.Version{{Value: "7", TS: 4}, {Value: "6", TS: 2}}}}
@@ -224,16 +223,16 @@ func TestCardHasItsOwnClockReplicasAndTimer(t *testing.T) {
 	const ms = time.Millisecond
 	s := sceneOf(2)
 	s.Now = 400 * ms
-	s.Nodes[0].Clock = detail.Clock{Shown: true, Physical: 995 * ms, Offset: -5 * ms, Rate: 90, Jumped: 1007 * ms}
-	s.Nodes[1].Clock = detail.Clock{Shown: true, Physical: 1003 * ms, Offset: 3 * ms, Rate: 100, Error: 4 * ms}
+	s.Nodes[0].Clock = scene.Clock{Shown: true, Physical: 995 * ms, Offset: -5 * ms, Rate: 90, Jumped: 1007 * ms}
+	s.Nodes[1].Clock = scene.Clock{Shown: true, Physical: 1003 * ms, Offset: 3 * ms, Rate: 100, Error: 4 * ms}
 	s.Groups = []scene.Group{
-		{Name: "r1", Term: 3, Copies: []scene.Copy{{Node: "n2", Role: detail.StaleLeader, Term: 2, Committed: 5, Ahead: 1}}},
+		{Name: "r1", Term: 3, Copies: []scene.Copy{{Node: "n2", Role: scene.StaleLeader, Term: 2, Committed: 5, Ahead: 1}}},
 		{Name: "r2", Term: 4, Copies: []scene.Copy{
 			{Node: "n2", Role: view.RoleFollower, Term: 4, Committed: 6},
 			{Node: "n1", Role: view.RoleLeader, Term: 4, Committed: 7, Ahead: 2, Changed: true},
 		}},
 	}
-	s.Step.Timers = []detail.Timer{
+	s.Step.Timers = []scene.Timer{
 		{Node: "n2", Label: "inquiry", Started: 100 * ms, Deadline: 500 * ms},
 		{Node: "n1", Label: "timeout", Started: 200 * ms, Deadline: 600 * ms},
 		{Node: "n2", Label: "election", Deadline: 700 * ms},
@@ -242,8 +241,8 @@ func TestCardHasItsOwnClockReplicasAndTimer(t *testing.T) {
 	s.Nodes[0].Draining = true
 	s.Nodes[1].Armed = []string{"votes.in", "vote.sent"}
 	s.Nodes[1].StaleRoutes = 1
-	s.Step.Cards["n2"] = detail.Card{WillVoteNo: true}
-	s.Step.Cards["n1"] = detail.Card{Checkpoint: 12}
+	s.Step.Cards["n2"] = scene.Card{WillVoteNo: true}
+	s.Step.Cards["n1"] = scene.Card{Checkpoint: 12}
 	// A timer's bar has 24 cells.
 	p := painted(s, new(UI), 92, 50)
 	for i, want := range [][]string{

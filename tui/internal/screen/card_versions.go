@@ -7,7 +7,6 @@ import (
 
 	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/keyfit"
@@ -55,12 +54,12 @@ func (p *painter) addKeys(c *card) {
 func hasWriteIntent(k *scene.Key) bool { return k.Intent != nil && !k.Intent.Read }
 
 func (p *painter) topicOfKey(c *card, k *scene.Key) topic {
-	write := slices.IndexFunc(c.facts.Writes, func(w detail.Write) bool { return w.Key == k.Name })
+	write := slices.IndexFunc(c.facts.Writes, func(w scene.Write) bool { return w.Key == k.Name })
 	isRowOfKey := func(key string) bool { return strings.HasPrefix(key, k.Name+"/") }
 	isSchema := slices.Contains(c.facts.SchemaKeys, k.Name)
 	hasAllVersions := k.Older == 0
 	switch {
-	case hasAllVersions && p.addMarkIfListed(c, detail.MarkKey, k.Name):
+	case hasAllVersions && p.addMarkIfListed(c, scene.MarkKey, k.Name):
 		return topicMarked
 	case write >= 0 && p.s.Groups != nil && !c.facts.Writes[write].IsLeader:
 		return topicFollowerKey
@@ -109,13 +108,13 @@ func (p *painter) newKeyText(c *card, i int) keyText {
 	}
 	k.hasOtherWriter = hasWriteIntent(k.Key) && k.Intent.Txn != p.subject() &&
 		slices.Contains(c.facts.Keys, k.Name)
-	hasCommitted := func(phase detail.RolePhase) bool { return phase.State == detail.StateCommitted }
+	hasCommitted := func(phase scene.RolePhase) bool { return phase.State == scene.StateCommitted }
 	k.isWrittenBySubject = slices.ContainsFunc(c.facts.Phases, hasCommitted) &&
-		slices.ContainsFunc(c.facts.Writes, func(w detail.Write) bool { return w.Key == k.Name })
+		slices.ContainsFunc(c.facts.Writes, func(w scene.Write) bool { return w.Key == k.Name })
 	k.showsWholeValues = k.topic == topicMarked || p.isSelected(c.node)
 	// A user who delivers each message can interleave several commits. Released tapes of such a
 	// run also wait for the name.
-	k.namesWriter = detail.FactsOf(&p.s.Step).IsAutoOff && c.namesSessions
+	k.namesWriter = p.s.Step.Facts.IsAutoOff && c.namesSessions
 	k.label = k.Name
 	if keyfit.IsLong(k.Name) {
 		k.label = c.fitKey(k.Name, k.cellsAfterKey())
@@ -347,7 +346,7 @@ func (k keyText) intentLines() []spans {
 // abridged reduces a long SQL row to the columns in which it differs from another version.
 func (k keyText) abridged(v, other scene.Version) scene.Version {
 	if !k.showsWholeValues && phrase.Width(v.Value) > longValue {
-		v.Value = detail.ChangedColumns(v.Value, other.Value)
+		v.Value = scene.ChangedColumns(v.Value, other.Value)
 	}
 	return v
 }
@@ -438,7 +437,7 @@ func (k keyText) stamp(v scene.Version) span {
 }
 
 // versionsRead returns the versions that the transaction in focus has read, the oldest first.
-func (k keyText) versionsRead() []detail.Read {
+func (k keyText) versionsRead() []scene.Read {
 	// Each compensation reads the state that it replaces, which explains nothing.
 	if k.isSagaState() {
 		return nil
@@ -447,7 +446,7 @@ func (k keyText) versionsRead() []detail.Read {
 	if inStep, ok := k.card.Reads[k.Name]; ok {
 		reads = append(reads, inStep)
 	}
-	slices.SortStableFunc(reads, func(a, b detail.Read) int { return cmp.Compare(a.TS, b.TS) })
+	slices.SortStableFunc(reads, func(a, b scene.Read) int { return cmp.Compare(a.TS, b.TS) })
 	return reads
 }
 
@@ -512,7 +511,7 @@ func (k keyText) differenceLines() []spans {
 		return nil
 	}
 	c, newest := k.card, k.Versions[0]
-	changed := detail.ChangedColumns(k.Intent.Value, newest.Value)
+	changed := scene.ChangedColumns(k.Intent.Value, newest.Value)
 	width := phrase.Width(pairOf(k.label, k.Intent.Value, false) + uncommitted.Text)
 	if changed == k.Intent.Value || width <= c.textWidth {
 		return nil
@@ -525,13 +524,13 @@ func (k keyText) differenceLines() []spans {
 		stamp.Text += "…"
 	}
 	start := spans{{k.label + ":", style.Text}}
-	if first := detail.FirstColumn(newest.Value); first == detail.FirstColumn(k.Intent.Value) {
+	if first := scene.FirstColumn(newest.Value); first == scene.FirstColumn(k.Intent.Value) {
 		start = firstFit(c.textWidth, spans{start[0], {" " + first + " …", style.Text}}, start)
 	}
 	return slices.Concat(
 		c.wrap(start, unlimited),
 		ending(changed, uncommitted),
-		ending(detail.ChangedColumns(newest.Value, k.Intent.Value), stamp),
+		ending(scene.ChangedColumns(newest.Value, k.Intent.Value), stamp),
 	)
 }
 

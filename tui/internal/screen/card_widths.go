@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/layout"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
@@ -75,7 +74,7 @@ func (p *painter) contentOf(c *card) content {
 // wrap on cards of equal width.
 func (p *painter) isCommitCramped() bool {
 	textWidth := (p.c.W-p.marginWidth())/len(p.cards) - boxBorders - phrase.Width(changeMark)
-	wouldWrap := func(w detail.Write) bool {
+	wouldWrap := func(w scene.Write) bool {
 		return phrase.Width(pairOf(w.Key, w.Value, w.IsDelete)+uncommitted.Text) > textWidth
 	}
 	hasLongWrite := func(c *card) bool { return slices.ContainsFunc(c.facts.Writes, wouldWrap) }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/kvtext"
@@ -32,7 +31,7 @@ func (p *painter) layOutDivider() (d divider) {
 	d.alarm = p.alarmLines()
 	// A listed account needs the rows that the latest event would take.
 	if latestEvent := StopSentence(p.s); latestEvent != "" && !p.listsAccount() {
-		wordings := slices.Concat([]string{latestEvent}, detail.FactsOf(&p.s.Step).ShorterStops)
+		wordings := slices.Concat([]string{latestEvent}, p.s.Step.Facts.ShorterStops)
 		latestEvent = longestFit(p.c.W-edgeWidth-alarmMarkWidth, wordings...)
 		text := spans{{"── ", style.Line}, {latestEvent, style.Strong}}
 		d.latestEvent = text.wrap(p.c.W-edgeWidth, alarmMarkWidth, maxEventLines)
@@ -46,7 +45,7 @@ func StopSentence(s *scene.Scene) string {
 	if s.Mode == scene.Playing {
 		return ""
 	}
-	return detail.FactsOf(&s.Step).Stop
+	return s.Step.Facts.Stop
 }
 
 // alarmSummarizesAccount reports whether the first alarm is the summary of the account of a
@@ -66,12 +65,12 @@ func (p *painter) alarmLines() []spans {
 	isWhole := !p.facts().LacksWrite
 	var text span
 	switch {
-	case (isAlarmOfThisAccount || p.listsAccount()) && isWhole && detail.IsRoutine(a):
+	case (isAlarmOfThisAccount || p.listsAccount()) && isWhole && scene.IsRoutine(a):
 		// Nothing is wrong, so the summary has no band.
 		text = span{successMark + kvtext.Requote(a.Summary), style.Good}
 	case p.listsAccount() && !isAlarmOfThisAccount:
 		// The listed steps need their own summary above them.
-		isSuccess := isWhole && detail.HasCommittedEverywhere(a)
+		isSuccess := isWhole && scene.HasCommittedEverywhere(a)
 		text = span{alarmMark(isSuccess) + kvtext.Requote(a.Summary), style.BandAccent}
 	case len(p.s.Alarms) == 0:
 		return nil

@@ -89,7 +89,7 @@ func (p *painter) modeLabel() (string, style.Ink) {
 		return "◼ breakpoint", style.Doubt
 	case scene.Ended:
 		return "■ finished", style.Good
-	case scene.Failed:
+	case scene.ScriptFailed:
 		return "✗ failed", style.Bad
 	case scene.Free:
 		if p.ui.state.Prompt.IsClockHeld {

@@ -8,7 +8,6 @@ import (
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
 	"conclave/repl/result"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/style"
 	"conclave/util/text/keyfit"
 	"conclave/util/text/kvtext"
@@ -28,7 +27,7 @@ func (p *painter) sceneKeys() *keyfit.Set {
 
 func (p *painter) listKeys() []string {
 	s := p.s
-	keys := slices.Concat(s.Step.Focus.Keys, detail.KeysInTexts(&s.Step))
+	keys := slices.Concat(s.Step.Focus.Keys, s.Step.KeysInTexts)
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		for k := range n.Keys {

@@ -3,7 +3,6 @@ package screen
 import (
 	"cmp"
 
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 )
@@ -15,12 +14,12 @@ func KeepLayout(s *scene.Scene, ui *UI, w, h int, st *style.Styles) {
 	p := newPainter(s, ui, w, h, st)
 	// The table gets its rows back after a picture that lasts for one statement.
 	isTemporary := s.Step.Tables != nil || s.Step.IsRequested
-	kept := detail.FactsOf(&s.Step).Layout
+	kept := s.Step.Facts.Layout
 	if kept == nil || !p.hasOrdinaryTable() || isTemporary {
 		return
 	}
 	previous, parts := p.previousLayout(), p.table
-	next := detail.Layout{
+	next := scene.Layout{
 		W: w, H: h, PartRows: parts[:],
 		IncludesForecast:   p.isPlaying(),
 		MayUseReservedRows: p.mayUseReservedRows(),
@@ -40,7 +39,7 @@ func KeepLayout(s *scene.Scene, ui *UI, w, h int, st *style.Styles) {
 func (p *painter) keepsHeights() bool {
 	// A script's caption may refer to a fact of any level.
 	isNarrated := p.isAtScriptStep() && p.s.Caption != nil
-	return detail.FactsOf(&p.s.Step).Layout != nil && p.hasOrdinaryTable() && !isNarrated
+	return p.s.Step.Facts.Layout != nil && p.hasOrdinaryTable() && !isNarrated
 }
 
 // hasOrdinaryTable reports whether there are cards, and neither the user nor a chart sets their
@@ -64,13 +63,13 @@ func (p *painter) hasSpecialPicture() bool {
 
 // previousLayout returns the layout of the previous frame. A new or resized screen starts from the
 // usual rows. So does a step of a script, which must look the same however the user has reached it.
-func (p *painter) previousLayout() detail.Layout {
-	previous := detail.FactsOf(&p.s.Step).Layout
+func (p *painter) previousLayout() scene.Layout {
+	previous := p.s.Step.Facts.Layout
 	if previous.W == p.c.W && previous.H == p.c.H && !p.isAtScriptStep() {
 		return *previous
 	}
 	usual := p.usualRows()
-	return detail.Layout{PartRows: usual[:]}
+	return scene.Layout{PartRows: usual[:]}
 }
 
 // usualRows returns the rows with which the table starts. They hold a small commit, and on a tall
@@ -87,7 +86,7 @@ func (p *painter) usualRows() tableRows {
 
 // keptHeight returns the table's previous height, without the effects of a special picture that has
 // gone: the table regains the rows that it has lost, and returns the reserved rows.
-func (l *stillLayout) keptHeight(previous detail.Layout) int {
+func (l *stillLayout) keptHeight(previous scene.Layout) int {
 	h := tableRows(previous.PartRows).height()
 	if previous.MayUseReservedRows && !l.p.mayUseReservedRows() {
 		h = min(h, max(previous.HeightToRestore, l.heightWithLongLog()))

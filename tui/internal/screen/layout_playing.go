@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"conclave/engine/view"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 )
 
@@ -15,7 +14,7 @@ import (
 
 // firstFrame returns the scene with which the playing statement began, or nil if none is playing.
 func (p *painter) firstFrame() *scene.Scene {
-	first, _ := detail.FactsOf(&p.s.Step).FirstFrame.(*scene.Scene)
+	first := p.s.Step.Facts.FirstFrame
 	return first
 }
 
@@ -55,7 +54,7 @@ func (p *painter) forecastOf(c *card) *card {
 }
 
 // isCommitting reports whether the subject has begun a commit that some node has yet to finish.
-func (p *painter) isCommitting() bool { return detail.FactsOf(&p.s.Step).IsCommitting }
+func (p *painter) isCommitting() bool { return p.s.Step.Facts.IsCommitting }
 
 // addExpectedWrites gives a card's node an intent and a lock for each of the subject's writes.
 func (p *painter) addExpectedWrites(c *card) {

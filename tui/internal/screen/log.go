@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"conclave/engine/view"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/phrase"
@@ -76,7 +75,7 @@ func (p *painter) headOf(r *scene.Record, c logColumns) recordHead {
 	switch {
 	case r.Type == view.RecordDamaged, r.Lost:
 		h.ink = style.Bad
-	case p.isDimmed(r), r.Type == detail.OverwrittenEntry:
+	case p.isDimmed(r), r.Type == scene.OverwrittenEntry:
 		h.ink = style.Dim
 		h.stateInk = style.Dim
 	}
@@ -92,14 +91,14 @@ func (p *painter) headOf(r *scene.Record, c logColumns) recordHead {
 // isDimmed reports whether a record is of an earlier transaction, which the screen is not about. A
 // LOAD is about all its transactions.
 func (p *painter) isDimmed(r *scene.Record) bool {
-	facts := detail.FactsOf(&p.s.Step)
+	facts := &p.s.Step.Facts
 	return facts.IsFromDriver && p.s.Load == nil && r.Txn != 0 && !facts.IsCurrent[r.Txn]
 }
 
 // isDeciding reports whether a record on a node's disk is the one that the diagram marks as the
 // commit point.
 func (p *painter) isDeciding(node string, r *scene.Record) bool {
-	lsn, hasRecord := detail.FactsOf(&p.s.Step).DecidingLSN[node]
+	lsn, hasRecord := p.s.Step.Facts.DecidingLSN[node]
 	isOnDisk := r.Synced && !r.Lost && r.Type != view.RecordDamaged
 	return hasRecord && r.LSN == lsn && isOnDisk
 }
@@ -107,7 +106,7 @@ func (p *painter) isDeciding(node string, r *scene.Record) bool {
 // reservesBold reports whether the records that have changed go without their highlight. Without
 // colour it is bold, like the record that decides, which would no longer stand out.
 func (p *painter) reservesBold() bool {
-	if len(detail.FactsOf(&p.s.Step).DecidingLSN) == 0 {
+	if len(p.s.Step.Facts.DecidingLSN) == 0 {
 		return false
 	}
 	return p.st.Open(style.Accent) == p.st.Open(p.decidingInk)

@@ -4,14 +4,13 @@ import (
 	"testing"
 
 	"conclave/engine/view"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 )
 
 func TestInkOfRecords(t *testing.T) {
 	p := &painter{s: new(scene.Scene)}
-	facts := detail.FactsOf(&p.s.Step)
+	facts := &p.s.Step.Facts
 	facts.IsFromDriver = true
 	facts.IsCurrent = map[uint64]bool{2: true}
 	for name, test := range map[string]struct {

@@ -7,7 +7,6 @@ import (
 
 	"conclave/engine/view"
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/phrase"
@@ -35,7 +34,7 @@ const fullProgress = 1000
 // messageInFlight returns the message with an index in scene.Network.Messages.
 func (p *painter) messageInFlight(i int) message {
 	m := &p.s.Network.Messages[i]
-	mark := detail.Mark{Kind: detail.MarkMessage, Name: fmt.Sprint("m", m.ID)}
+	mark := scene.Mark{Kind: scene.MarkMessage, Name: fmt.Sprint("m", m.ID)}
 	return message{
 		Message: m, isSelected: p.ui.Focus == Focus{Wire, i}, progress: p.progressOf(m),
 		isListed: slices.Contains(p.s.Step.Marks, mark), isHeartbeat: p.isHeartbeat(m),
@@ -43,7 +42,7 @@ func (p *painter) messageInFlight(i int) message {
 }
 
 // hasFailed reports whether the message was lost or refused.
-func (m message) hasFailed() bool { return m.Fate == detail.Lost || m.Fate == detail.Refused }
+func (m message) hasFailed() bool { return m.Fate == scene.Lost || m.Fate == scene.Refused }
 
 // drawMessage draws a message on an arrow. Its label moves with the arrowhead:
 //
@@ -71,7 +70,7 @@ func drawMessage(a canvas.Area, y int, ar arrow, m message) {
 	moving := phrase.Width(label) + arrowheadWidth
 	travelled := (room - moving) * m.shownProgress() / fullProgress
 	// The line of a lost message ends at the cross.
-	if m.Fate == detail.Lost {
+	if m.Fate == scene.Lost {
 		a.Across(start, end, y, " ", style.Text)
 	} else {
 		a.Across(start, end, y, "╌", style.Line)
@@ -99,9 +98,9 @@ func drawSelfMessage(a canvas.Area, y, x int, m message) {
 // suffix returns what follows the label: the message's fate, unless it has simply arrived.
 func (m message) suffix() string {
 	switch m.Fate {
-	case "", detail.Arrived:
+	case "", scene.Arrived:
 		return ""
-	case detail.Refused:
+	case scene.Refused:
 		// The word "refused" would read as a no vote.
 		return ", " + m.To + " is down"
 	}
@@ -144,7 +143,7 @@ func (m message) ink() style.Ink {
 // halfway.
 func (m message) shownProgress() int {
 	switch {
-	case m.Fate == detail.Lost:
+	case m.Fate == scene.Lost:
 		return fullProgress * 6 / 10
 	case m.isFinished:
 		return fullProgress

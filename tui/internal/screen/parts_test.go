@@ -14,7 +14,6 @@ import (
 	"conclave/repl/result"
 	"conclave/repl/session/traffic"
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 )
@@ -32,14 +31,14 @@ func painterOf(s *scene.Scene, ui *UI) *painter {
 }
 
 func TestWaitListFollowsTheCycle(t *testing.T) {
-	a, b := detail.WaitNode{ID: 3, Name: "a"}, detail.WaitNode{ID: 1, Name: "b"}
-	c, d := detail.WaitNode{ID: 2, Name: "c", Fate: "victim"}, detail.WaitNode{ID: 4, Name: "d"}
-	g := &detail.WaitGraph{
-		Txns:     []detail.WaitNode{a, b, c, d},
+	a, b := scene.WaitNode{ID: 3, Name: "a"}, scene.WaitNode{ID: 1, Name: "b"}
+	c, d := scene.WaitNode{ID: 2, Name: "c", Fate: "victim"}, scene.WaitNode{ID: 4, Name: "d"}
+	g := &scene.WaitGraph{
+		Txns:     []scene.WaitNode{a, b, c, d},
 		CycleLen: 3,
 		Omitted:  2,
 		Rules:    []string{"first", "second", "third"},
-		Waits: []detail.WaitEdge{
+		Waits: []scene.WaitEdge{
 			{From: a, To: c, Mode: "X", Key: "chord"},
 			{From: d, To: b, Mode: "X", Key: "other"},
 			{From: c, To: a, Mode: "X", Key: "z", Node: "n3", IsOver: true},
@@ -77,7 +76,7 @@ func TestHeartbeatsGoToTheFollowersOfTheTerm(t *testing.T) {
 
 func TestRaftArrowsKeepSelectedSlowAndDuplicatedMessagesApart(t *testing.T) {
 	s := &scene.Scene{Raft: new(scene.Raft), Now: 1}
-	s.Step.Marks = []detail.Mark{{Kind: detail.MarkMessage, Name: "m6"}}
+	s.Step.Marks = []scene.Mark{{Kind: scene.MarkMessage, Name: "m6"}}
 	s.Network.Messages = []scene.Message{
 		{ID: 1, From: "n1", To: "n2", RPC: "Vote"},
 		// This message is selected.
@@ -118,7 +117,7 @@ func TestStepsOfAnAccountComeBeforeItsRule(t *testing.T) {
 		{Text: "Three.", Events: []uint64{4}},
 	}}
 	p := painterOf(new(scene.Scene), new(UI))
-	detail.FactsOf(&p.s.Step).Account = a
+	p.s.Step.Facts.Account = a
 	for h, want := range map[int]string{
 		2: "1. One. 2. Two. 3. Three.",
 		3: "1. One.|2. Two.|3. Three.",
@@ -133,7 +132,7 @@ func TestStepsOfAnAccountComeBeforeItsRule(t *testing.T) {
 }
 
 func TestStepOfAScheduleHasTheMarkOfItsState(t *testing.T) {
-	for want, step := range map[string]detail.ScheduleStep{
+	for want, step := range map[string]scene.ScheduleStep{
 		"s":            {State: play.Pending},
 		"▸s":           {State: play.Waiting, IsCurrent: true},
 		"✓s":           {State: play.Done},
@@ -215,10 +214,10 @@ func TestCardNamesItsMostSevereState(t *testing.T) {
 		frame canvas.Frame
 	}{
 		{scene.Node{Name: "n1", State: view.NodeDown, Roles: inDoubt}, "DOWN", canvas.Dashed},
-		{scene.Node{Name: "n1", State: detail.Isolated, Roles: inDoubt}, "ISOLATED", canvas.Dashed},
-		{scene.Node{Name: "n3", State: detail.Isolated, Roles: inDoubt}, "IN DOUBT", canvas.Double},
+		{scene.Node{Name: "n1", State: scene.Isolated, Roles: inDoubt}, "ISOLATED", canvas.Dashed},
+		{scene.Node{Name: "n3", State: scene.Isolated, Roles: inDoubt}, "IN DOUBT", canvas.Double},
 		{
-			scene.Node{Name: "n3", State: detail.Isolated, Tone: diagram.Doubt},
+			scene.Node{Name: "n3", State: scene.Isolated, Tone: diagram.Doubt},
 			"side B",
 			canvas.Round,
 		},

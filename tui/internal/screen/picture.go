@@ -9,8 +9,8 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/layout"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/draw/timeline"
 	"conclave/util/text/linear"
@@ -75,7 +75,7 @@ func (p *painter) choosePicture(showsMarks bool) picture {
 	// These views are complete at these heights.
 	const loadRows, trafficRows = 16, 21
 	s := p.s
-	isMessage := func(m detail.Mark) bool { return m.Kind == detail.MarkMessage }
+	isMessage := func(m scene.Mark) bool { return m.Kind == scene.MarkMessage }
 	selected := p.ui.Focus.Panel
 	// Only the diagram shows the messages in flight, which the user steps through. In a schedule,
 	// the user steps through operations instead, so the messages matter only inside an operation or
@@ -197,7 +197,7 @@ func LinearLines(r *result.Result, width int) []string {
 func printedLines(printer *repl.Text, r *result.Result) []string {
 	plain := *r
 	plain.Notes = nil
-	if !detail.HasWarningsInReport(r) {
+	if !scene.HasWarningsInReport(r) {
 		plain.Warnings = nil
 	}
 	plain.By = ""

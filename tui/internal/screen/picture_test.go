@@ -14,7 +14,6 @@ import (
 	"conclave/repl/schedule"
 	"conclave/repl/session/traffic"
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/draw/timeline"
@@ -33,7 +32,7 @@ func formatLines(lines []displayLine) string {
 // features adds each of the things that compete for the screen.
 var features = map[string]func(*scene.Scene, *UI){
 	"steps": func(s *scene.Scene, ui *UI) {
-		detail.FactsOf(&s.Step).Account = accountOf(nil, nil)
+		s.Step.Facts.Account = accountOf(nil, nil)
 		ui.state.ShowsSteps = true
 	},
 	"[events]":  func(_ *scene.Scene, ui *UI) { ui.Focus.Panel = Events },
@@ -50,13 +49,13 @@ var features = map[string]func(*scene.Scene, *UI){
 		s.Network.Messages = []scene.Message{{From: "n1", To: "n2"}}
 	},
 	"marked": func(s *scene.Scene, _ *UI) {
-		s.Step.Marks = []detail.Mark{{Kind: detail.MarkMessage}}
+		s.Step.Marks = []scene.Mark{{Kind: scene.MarkMessage}}
 	},
 	"stepping": func(s *scene.Scene, _ *UI) { s.Step.Schedule.ShowsMessages = true },
 	"caption":  func(s *scene.Scene, _ *UI) { s.Caption = []string{" one", " two"} },
 	"PLAY": func(s *scene.Scene, _ *UI) {
-		s.Step.Schedule = detail.Schedule{
-			Steps:  []detail.ScheduleStep{{Text: "c1", State: play.Done}},
+		s.Step.Schedule = scene.Schedule{
+			Steps:  []scene.ScheduleStep{{Text: "c1", State: play.Done}},
 			Order:  "c1",
 			Values: "A=1",
 		}
@@ -103,7 +102,7 @@ func TestNoPartOfTheScreenCoversAnother(t *testing.T) {
 			state: State{isCardSelected: r.IntN(3) == 0, HidesCaption: r.IntN(4) == 0},
 		}
 		ui.state.cards.size = cardSize(r.IntN(3))
-		s.Step.Results = []detail.Result{{Answer: "answer", IsNew: true}}
+		s.Step.Results = []scene.Result{{Answer: "answer", IsNew: true}}
 		features[pick(r, "steps", "HELP", "timeline", "saga", "wait-for", "message", "[events]")](s,
 			ui)
 		for _, name := range []string{"PLAY", "caption", "headline", "prompt"} {
@@ -151,7 +150,7 @@ func TestListedStepsLeaveTheDiagramARowForEach(t *testing.T) {
 		"7 n2 crash; 8 n2 restart")
 	a := accountOf([]uint64{1}, []uint64{2}, []uint64{3}, []uint64{4}, []uint64{5},
 		[]uint64{6}, []uint64{7})
-	detail.FactsOf(&s.Step).Account = a
+	s.Step.Facts.Account = a
 	// No text is cut to make room.
 	for numWords, want := range map[int]string{16: "[1 2 3 4 5 6 7]", 29: "[2 3 4 5 6 7]"} {
 		for i := range a.Steps {
@@ -186,10 +185,10 @@ func TestLongTimelineKeepsItsVerdictInView(t *testing.T) {
 		{"otherwise it scrolls", 10, []string{"verdict"}, false, false, "second"},
 	} {
 		s.Timeline.Notes = c.notes
-		s.Step = detail.Step{IsRequested: c.isRequested}
+		s.Step = scene.Step{IsRequested: c.isRequested}
 		p := &painter{s: s, ui: &UI{}, c: canvas.New(80, c.h)}
 		if c.isPlaying {
-			s.Step.Schedule.Steps = make([]detail.ScheduleStep, 1)
+			s.Step.Schedule.Steps = make([]scene.ScheduleStep, 1)
 		}
 		pic := p.timeline()
 		checkInOrder(t, []string{formatLines(pic.lines), ""}, "GET", "PUT", c.ending+"\n")
@@ -201,8 +200,8 @@ func TestLongTimelineKeepsItsVerdictInView(t *testing.T) {
 
 func TestReleasedPaintingHasNoNewInk(t *testing.T) {
 	s, st := sceneOf(1), style.New("dark", style.True)
-	s.Step.Cards["n1"] = detail.Card{
-		Phase: detail.Phase{Role: detail.Coordinator, Tone: diagram.Good},
+	s.Step.Cards["n1"] = scene.Card{
+		Phase: scene.Phase{Role: scene.Coordinator, Tone: diagram.Good},
 	}
 	inkOfBand := func(c *canvas.Canvas) style.Ink {
 		runs := c.Runs(2, st)
@@ -231,7 +230,7 @@ func TestCachesFollowTheirContentAndTheWidth(t *testing.T) {
 	} {
 		content := func(ui *UI) string {
 			p := &painter{
-				s:  &scene.Scene{Diagram: c.d, Step: detail.Step{Tables: c.tables}},
+				s:  &scene.Scene{Diagram: c.d, Step: scene.Step{Tables: c.tables}},
 				ui: ui,
 				c:  canvas.New(c.w, 1),
 			}

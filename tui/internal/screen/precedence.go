@@ -9,7 +9,7 @@ import (
 	"conclave/repl/result"
 	"conclave/repl/schedule"
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 )
 
@@ -161,10 +161,10 @@ func scheduleSummary(results []*result.Result, w int) []displayLine {
 }
 
 // asWaitGraph converts the first maxTxns transactions of a precedence graph.
-func asWaitGraph(precedence *schedule.Graph, maxTxns int) *detail.WaitGraph {
-	g := &detail.WaitGraph{CycleLen: precedence.CycleLen, IsPrecedence: true}
-	node := func(txn int) detail.WaitNode {
-		return detail.WaitNode{ID: uint64(txn), Name: play.Session(txn)}
+func asWaitGraph(precedence *schedule.Graph, maxTxns int) *scene.WaitGraph {
+	g := &scene.WaitGraph{CycleLen: precedence.CycleLen, IsPrecedence: true}
+	node := func(txn int) scene.WaitNode {
+		return scene.WaitNode{ID: uint64(txn), Name: play.Session(txn)}
 	}
 	txns := precedence.Txns[:min(len(precedence.Txns), maxTxns)]
 	for _, txn := range txns {
@@ -173,7 +173,7 @@ func asWaitGraph(precedence *schedule.Graph, maxTxns int) *detail.WaitGraph {
 	for _, e := range precedence.Edges {
 		if slices.Contains(txns, e.From) && slices.Contains(txns, e.To) {
 			items := lang.Escape(strings.Join(e.Items, ","))
-			edge := detail.WaitEdge{From: node(e.From), To: node(e.To), Key: items}
+			edge := scene.WaitEdge{From: node(e.From), To: node(e.To), Key: items}
 			g.Waits = append(g.Waits, edge)
 		}
 	}

@@ -12,7 +12,6 @@ import (
 	"conclave/explain/txntrace"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/phrase"
@@ -239,7 +238,7 @@ func (r *rpc) importance() int {
 		return selected
 	case !r.isFinished:
 		return inFlight
-	case r.RPC == detail.ReadIndexRound:
+	case r.RPC == scene.ReadIndexRound:
 		// These heartbeats explain why a read has waited.
 		return explanatory
 	case !isRaft || r.Kind == view.MsgHeartbeat:

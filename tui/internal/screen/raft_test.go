@@ -10,7 +10,6 @@ import (
 	"conclave/explain/rafttable"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 )
@@ -58,7 +57,7 @@ func TestRaftArrowsMergeWithoutReordering(t *testing.T) {
 		s := &scene.Scene{Raft: new(scene.Raft)}
 		for i, word := range strings.Fields(messages) {
 			fate := map[string]string{
-				"": detail.Arrived, "x": detail.Lost, "r": detail.Refused,
+				"": scene.Arrived, "x": scene.Lost, "r": scene.Refused,
 			}[word[3:]]
 			list := &s.Raft.Finished
 			if fate == "" {
@@ -78,11 +77,11 @@ func TestRaftArrowsMergeWithoutReordering(t *testing.T) {
 
 func TestLeastImportantRaftArrowsAreHiddenFirst(t *testing.T) {
 	s := &scene.Scene{Raft: &scene.Raft{Finished: []scene.Message{
-		{RPC: detail.ReadIndexRound, Kind: view.MsgHeartbeat},
+		{RPC: scene.ReadIndexRound, Kind: view.MsgHeartbeat},
 		{RPC: "Rejected", Tone: diagram.Bad},
 		{RPC: "Older"},
 		{RPC: "Newer"},
-		{RPC: "Lost", Fate: detail.Lost, Tone: diagram.Bad},
+		{RPC: "Lost", Fate: scene.Lost, Tone: diagram.Bad},
 		{RPC: "Beat", Kind: view.MsgHeartbeat},
 		{Words: "Prepare"},
 	}}}
@@ -139,9 +138,9 @@ func TestArrowShowsHowFarItsMessageHasCome(t *testing.T) {
 		{"", 0, "├ A ─▸╌╌╌╌╌╌╌╌╌╌╌", "╌╌╌╌╌╌╌╌╌╌╌◂─ A ┤"},
 		{"", 300, "├─── A ─▸╌╌╌╌╌╌╌╌", "╌╌╌╌╌╌╌╌◂─ A ───┤"},
 		{"", 1000, "├────────── A ─▸╌", "╌◂─ A ──────────┤"},
-		{detail.Arrived, 0, "├─────────── A ─▸", "◂─ A ───────────┤"},
-		{detail.Lost, 0, "├─── A, lost ─✗", "✗─ A, lost ───┤"},
-		{detail.Refused, 0, "├ A, b is down ─✗", "✗─ A, b is down ┤"},
+		{scene.Arrived, 0, "├─────────── A ─▸", "◂─ A ───────────┤"},
+		{scene.Lost, 0, "├─── A, lost ─✗", "✗─ A, lost ───┤"},
+		{scene.Refused, 0, "├ A, b is down ─✗", "✗─ A, b is down ┤"},
 	} {
 		m := message{
 			Message:    &scene.Message{From: "a", To: "b", Words: "A", Fate: c.fate},
@@ -153,7 +152,7 @@ func TestArrowShowsHowFarItsMessageHasCome(t *testing.T) {
 			drawMessage(a, 1, arrow{17, 0}, m)
 		}), []string{c.right, c.left})
 	}
-	long := &scene.Message{Words: "PREPARE bob", Labels: view.ListOf("PREPARE"), Fate: detail.Lost}
+	long := &scene.Message{Words: "PREPARE bob", Labels: view.ListOf("PREPARE"), Fate: scene.Lost}
 	checkRule(t, "a cut label keeps its selection",
 		message{Message: long, isSelected: true}.label(9), "[PREPARE…")
 	checkRule(t, "and its node", message{Message: long, prefix: "to n9: "}.label(9), "to n9: P…")

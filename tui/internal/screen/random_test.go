@@ -8,7 +8,6 @@ import (
 
 	_ "conclave/engine/enginetest/steady"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 )
@@ -79,15 +78,15 @@ func randomScene(t *rapid.T, diagrams []*diagram.Diagram) *scene.Scene {
 	s.Alarms = randomList(t, 3, func(t *rapid.T) scene.Alarm {
 		return scene.Alarm{Words: randomText(t), Tone: randomTone(t)}
 	})
-	s.Step = detail.Step{
+	s.Step = scene.Step{
 		Number:      randomNumber(t),
 		Count:       randomNumber(t),
 		Next:        randomText(t),
 		IsRequested: randomBool(t),
 		Waiting:     randomTexts(t, 3),
 		Omitted:     randomNumber(t),
-		Results: randomList(t, 6, func(t *rapid.T) detail.Result {
-			return detail.Result{
+		Results: randomList(t, 6, func(t *rapid.T) scene.Result {
+			return scene.Result{
 				Session:   randomText(t),
 				Txn:       randomText(t),
 				Statement: randomText(t),

@@ -13,7 +13,6 @@ import (
 	"conclave/repl/lang/play"
 	"conclave/repl/result"
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/testutil/testsize"
@@ -44,7 +43,7 @@ func countIf(holds bool) int {
 }
 
 func sceneOf(numNodes int) *scene.Scene {
-	s := &scene.Scene{Step: detail.Step{Cards: map[string]detail.Card{}}}
+	s := &scene.Scene{Step: scene.Step{Cards: map[string]scene.Card{}}}
 	for i := range numNodes {
 		s.Nodes = append(s.Nodes, scene.Node{Name: fmt.Sprint("n", i+1), State: view.NodeUp})
 	}
@@ -142,7 +141,7 @@ func TestRaftArrowsStandForExactlyTheirMessages(t *testing.T) {
 				To:    fmt.Sprint("n", ends[1]),
 				Range: "r2",
 				RPC:   pick(r, "Vote", "Append", "Append"),
-				Fate:  pick(r, "", detail.Arrived, detail.Arrived, detail.Lost),
+				Fate:  pick(r, "", scene.Arrived, scene.Arrived, scene.Lost),
 			}
 			if m.Fate == "" {
 				m.Range = pick(r, "r1", "r2", "r2")
@@ -162,7 +161,7 @@ func TestRaftArrowsStandForExactlyTheirMessages(t *testing.T) {
 		all, few := draw(12), draw(3)
 		for _, m := range arrow.FindAllStringSubmatch(all, -1) {
 			times, _ := strconv.Atoi(m[3])
-			fate := map[string]string{"": detail.Arrived, ", lost": detail.Lost}[m[4]+m[5]]
+			fate := map[string]string{"": scene.Arrived, ", lost": scene.Lost}[m[4]+m[5]]
 			for from := range strings.FieldsSeq(m[1]) {
 				for _, to := range slices.Repeat(strings.Fields(m[6]), max(times, 1)) {
 					got = append(got, fmt.Sprintln(from, to, m[2], fate))
@@ -183,7 +182,7 @@ func TestResultsKeepTheirSessionsAndAnswers(t *testing.T) {
 		s.Step.Omitted = r.IntN(2)
 		numOld := r.IntN(8)
 		for i := range 8 {
-			s.Step.Results = append(s.Step.Results, detail.Result{
+			s.Step.Results = append(s.Step.Results, scene.Result{
 				Session:   pick(r, "ann", "bob"),
 				Txn:       pick(r, "T1", "T2"),
 				Statement: fmt.Sprint("s", i),
@@ -272,7 +271,7 @@ func TestLongListsShowTheirCurrentItem(t *testing.T) {
 		s.Saga = &scene.Saga{Current: at}
 		command := Command{Input: Input{Open: true}, Chosen: at}
 		for i := range n {
-			step := detail.ScheduleStep{Text: fmt.Sprintf("w%d(item)", i), State: play.Pending}
+			step := scene.ScheduleStep{Text: fmt.Sprintf("w%d(item)", i), State: play.Pending}
 			if i < at {
 				step.State = pick(r, play.Done, play.Skipped)
 			}

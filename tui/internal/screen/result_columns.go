@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/style"
 	"conclave/util/text/keyfit"
 	"conclave/util/text/phrase"
@@ -156,7 +155,7 @@ func (p *painter) lastResultLines(r resultRow, cols resultColumns, w, freeRows i
 		cols.maxStatement = max(rows*textPerRow-phrase.Width(r.Detail), w/2)
 	}
 	unwrappedWidth := w + (rows-1)*textPerRow
-	if repair := detail.RepairOf(r.Result); repair != "" && strings.Contains(r.Detail, repair) {
+	if repair := r.Result.Repair; repair != "" && strings.Contains(r.Detail, repair) {
 		r.Detail, rows = cols.fitRepair(r, w, unwrappedWidth, rows)
 	}
 	if rows == 1 {
@@ -188,7 +187,7 @@ func (c resultColumns) wrap(r *resultRow, w, unwrappedWidth, rows int) []spans {
 // first adds rows, and then drops words from the end of the text before the repair.
 func (c resultColumns) fitRepair(r resultRow, w, unwrappedWidth, minRows int) (text string, rows int) {
 	const maxRows = 3
-	repair := detail.RepairOf(r.Result)
+	repair := r.Result.Repair
 	before, after, _ := strings.Cut(r.Detail, repair)
 	words := strings.Fields(before)
 	for {

@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/listsearch"
 	"conclave/tui/internal/resultlog"
 	"conclave/tui/internal/scene"
@@ -53,7 +52,7 @@ func SetResults(o *Overlay, log resultlog.Log, s *scene.Scene) {
 	list := &resultList{}
 	list.rows, list.numDropped = log.Rows()
 	o.Title = list.title()
-	statuses := detail.FactsOf(&s.Step)
+	statuses := &s.Step.Facts
 	for i := range s.Sessions {
 		if session := &s.Sessions[i]; slices.Contains(s.Step.Waiting, session.Name) && !session.Saga {
 			row := sessionRow(session, statuses)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/phrase"
@@ -20,8 +19,8 @@ import (
 
 // resultRow is a statement with its result.
 type resultRow struct {
-	detail.Result
-	status    detail.Status
+	scene.Result
+	status    scene.Status
 	numJoined int // how many earlier results joinResults has put before its statement
 }
 
@@ -33,8 +32,8 @@ func (r resultRow) isNewClusterResult() bool {
 }
 
 // sessionRow returns the last statement of a session.
-func sessionRow(s *scene.Session, facts *detail.Facts) resultRow {
-	r := detail.Result{
+func sessionRow(s *scene.Session, facts *scene.Facts) resultRow {
+	r := scene.Result{
 		Session: s.Name, Txn: s.Txn, Statement: s.Statement, Answer: s.Answer, Detail: s.More,
 		Tone: s.Tone, IsNew: s.Changed,
 	}

@@ -12,7 +12,6 @@ import (
 	"conclave/repl/lang/play"
 	"conclave/repl/session/traffic"
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 )
@@ -36,7 +35,7 @@ func TestResultsListTheSessionsThatNothingElseShows(t *testing.T) {
 	p.s.Step.Schedule.Sessions = []string{"other", "player"}
 	checkRule(t, "without results", resultsOf(p, 9),
 		"saga T7 STEP →|T2: txn T6 PUT →|▸T1: GET → waits for T2")
-	p.s.Step.Results = []detail.Result{{Session: "T1", Txn: "T5", Statement: "BEGIN"}}
+	p.s.Step.Results = []scene.Result{{Session: "T1", Txn: "T5", Statement: "BEGIN"}}
 	p.s.Sessions[0].Changed = false
 	checkRule(t, "with results", resultsOf(p, 9), "T1: BEGIN →|T1: GET → waits for T2")
 	checkRule(t, "painting leaves the scene alone",
@@ -44,7 +43,7 @@ func TestResultsListTheSessionsThatNothingElseShows(t *testing.T) {
 	p.s.Traffic = new(traffic.Report)
 	checkRule(t, "on a server", resultsOf(p, 9), "T1: BEGIN →")
 
-	p.s = &scene.Scene{Step: detail.Step{Waiting: []string{"w"}}}
+	p.s = &scene.Scene{Step: scene.Step{Waiting: []string{"w"}}}
 	for n, want := range map[int]string{4: "w →", 5: "… 2 more waiting sessions"} {
 		p.s.Sessions = slices.Repeat([]scene.Session{{Name: "w"}}, n)
 		checkRule(t, "a count stands for at least two waits", resultsOf(p, 9), "w →|w →|w →|"+want)
@@ -57,7 +56,7 @@ func TestOnlyTheLastResultAndNewProblemsKeepTheirDetails(t *testing.T) {
 		diagram.Bad, diagram.Bad, diagram.Doubt, diagram.Good, diagram.Good,
 	} {
 		p.s.Step.Results = append(p.s.Step.Results,
-			detail.Result{Session: fmt.Sprint("s", i), Detail: "why", Tone: tone, IsNew: i > 0})
+			scene.Result{Session: fmt.Sprint("s", i), Detail: "why", Tone: tone, IsNew: i > 0})
 	}
 	const latest = "▸s1 → why|▸s2 → why|▸s3 →|▸s4 → why"
 	checkRule(t, "results", resultsOf(p, 9), "s0 →|"+latest)
@@ -77,7 +76,7 @@ func TestOnlyTheLastResultAndNewProblemsKeepTheirDetails(t *testing.T) {
 
 func TestRecoverSharesTheOnlyRowWithAResumedRead(t *testing.T) {
 	p := painterOf(sceneOf(1), new(UI))
-	p.s.Step.Results = []detail.Result{
+	p.s.Step.Results = []scene.Result{
 		{Session: "main", Statement: "RECOVER n1", Answer: "replayed 9", IsNew: true},
 		{Session: "ann", Txn: "T2", Statement: "GET bob", Answer: "5", IsNew: true},
 	}
@@ -92,27 +91,27 @@ func TestLongResultKeepsItsAnswer(t *testing.T) {
 	words := func(n int) string { return strings.Repeat("word ", n) + "end" }
 	for _, c := range []struct {
 		rule      string
-		result    detail.Result
+		result    scene.Result
 		h         int
 		accountOf uint64
 		numRows   int
 		ending    string
 	}{
 		{
-			"a long statement", detail.Result{Statement: words(14), Answer: "ok"}, 1, 0, 2,
+			"a long statement", scene.Result{Statement: words(14), Answer: "ok"}, 1, 0, 2,
 			"end → ok",
 		},
-		{"a very long one", detail.Result{Statement: words(99), Answer: "ok"}, 9, 0, 3, "… → ok"},
-		{"a detail is cut at a word", detail.Result{Detail: words(14)}, 9, 0, 1, "word…"},
-		{"or dropped", detail.Result{Answer: words(7), Detail: words(14)}, 9, 0, 1, "end …"},
+		{"a very long one", scene.Result{Statement: words(99), Answer: "ok"}, 9, 0, 3, "… → ok"},
+		{"a detail is cut at a word", scene.Result{Detail: words(14)}, 9, 0, 1, "word…"},
+		{"or dropped", scene.Result{Answer: words(7), Detail: words(14)}, 9, 0, 1, "end …"},
 		{
-			"the detail of ok is the answer", detail.Result{Detail: words(14), IsTrivial: true}, 9,
+			"the detail of ok is the answer", scene.Result{Detail: words(14), IsTrivial: true}, 9,
 			0, 2, "end",
 		},
-		{"if there is room", detail.Result{Detail: words(14), IsTrivial: true}, 1, 0, 1, "word…"},
+		{"if there is room", scene.Result{Detail: words(14), IsTrivial: true}, 1, 0, 1, "word…"},
 		{
 			"a reason displaces the statement",
-			detail.Result{Statement: words(99), Detail: words(12), Tone: diagram.Bad},
+			scene.Result{Statement: words(99), Detail: words(12), Tone: diagram.Bad},
 			1,
 			0,
 			2,
@@ -120,7 +119,7 @@ func TestLongResultKeepsItsAnswer(t *testing.T) {
 		},
 		{
 			"advice replaces a long cause",
-			detail.Result{Detail: words(28), Advice: "ask", Tone: diagram.Doubt},
+			scene.Result{Detail: words(28), Advice: "ask", Tone: diagram.Doubt},
 			1,
 			1,
 			1,
@@ -128,24 +127,24 @@ func TestLongResultKeepsItsAnswer(t *testing.T) {
 		},
 		{
 			"only if the divider has the cause",
-			detail.Result{Detail: words(28), Advice: "ask", Tone: diagram.Doubt},
+			scene.Result{Detail: words(28), Advice: "ask", Tone: diagram.Doubt},
 			1,
 			0,
 			2,
 			"…",
 		},
 		{
-			"even if it fits", detail.Result{Detail: words(28), Advice: "ask", Tone: diagram.Doubt},
+			"even if it fits", scene.Result{Detail: words(28), Advice: "ask", Tone: diagram.Doubt},
 			3, 1, 1, "→ ask",
 		},
 		{
-			"and there is advice", detail.Result{Detail: words(28), Tone: diagram.Doubt}, 1, 1, 2,
+			"and there is advice", scene.Result{Detail: words(28), Tone: diagram.Doubt}, 1, 1, 2,
 			"…",
 		},
 	} {
 		p := painterOf(&scene.Scene{Alarms: []scene.Alarm{{AccountOf: c.accountOf}}}, new(UI))
 		c.result.IsNew = true
-		p.s.Step.Results = []detail.Result{c.result}
+		p.s.Step.Results = []scene.Result{c.result}
 		lines, _ := p.resultLines(c.h)
 		last := squeeze(textOf(lines[len(lines)-1].cut(78)))
 		if len(lines) != c.numRows || !strings.HasSuffix(last, c.ending) ||
@@ -155,8 +154,8 @@ func TestLongResultKeepsItsAnswer(t *testing.T) {
 		}
 	}
 	two := []resultRow{
-		{Result: detail.Result{Statement: "GET", Answer: "1", IsNew: true}},
-		{Result: detail.Result{Statement: "GET", Answer: "22", IsNew: true}},
+		{Result: scene.Result{Statement: "GET", Answer: "1", IsNew: true}},
+		{Result: scene.Result{Statement: "GET", Answer: "22", IsNew: true}},
 	}
 	for missing := range 2 {
 		joined := joinResults(two, len([]rune("GET → 1; GET → 22"))-missing)
@@ -196,20 +195,20 @@ func TestDividerHasTheSummaryOfTheRightTransaction(t *testing.T) {
 		{[]scene.Alarm{other}, txntrace.Committed, "! Other. ─", "✓ Summary. ─"},
 	} {
 		s := &scene.Scene{Alarms: c.alarms}
-		detail.FactsOf(&s.Step).Account = accountOf()
-		detail.FactsOf(&s.Step).Account.State = c.state
+		s.Step.Facts.Account = accountOf()
+		s.Step.Facts.Account.State = c.state
 		checkRule(t, fmt.Sprint(c.alarms), dividerOf(s, new(UI)), c.want)
 		checkRule(t, fmt.Sprint(c.alarms, " with steps"),
 			dividerOf(s, &UI{state: State{ShowsSteps: true}}), c.whileSteps)
 	}
 	long := strings.Repeat("x", 70)
-	next := detail.Step{Next: "GET a"}
+	next := scene.Step{Next: "GET a"}
 	for want, s := range map[string]*scene.Scene{
 		"─ next GET a ─": {
-			Step: detail.Step{Next: "GET a", Tables: tableOf(1)},
+			Step: scene.Step{Next: "GET a", Tables: tableOf(1)},
 		},
 		"─ now GET a ─": {
-			Step:    detail.Step{Next: "GET a", IsRunning: true},
+			Step:    scene.Step{Next: "GET a", IsRunning: true},
 			Offered: "x.kv",
 			Network: scene.Network{Hidden: 1},
 		},
@@ -247,7 +246,7 @@ func TestHeaderShortensTheConfiguration(t *testing.T) {
 		Seed:      7,
 		Script:    scene.Script{Name: "x"},
 	}
-	s.Step = detail.Step{Number: 1, Count: 4, IsDefault: true, ShortProtocol: "2PC"}
+	s.Step = scene.Step{Number: 1, Count: 4, IsDefault: true, ShortProtocol: "2PC"}
 	p := painterOf(s, &UI{Ahead: &Ahead{Now: 4 * time.Second, Part: 0.5}})
 	check := func(w int, want string) {
 		t.Helper()
@@ -270,7 +269,7 @@ func TestHeaderShortensTheConfiguration(t *testing.T) {
 	p.ui.state.Prompt.IsClockHeld = true
 	for mode, want := range map[scene.Mode]string{
 		scene.Paused: "‖ press space", scene.Playing: "▶ playing", scene.Held: "◼ breakpoint",
-		scene.Ended: "■ finished", scene.Failed: "✗ failed", scene.Free: "▷ clock held",
+		scene.Ended: "■ finished", scene.ScriptFailed: "✗ failed", scene.Free: "▷ clock held",
 	} {
 		s.Mode = mode
 		label, _ := p.modeLabel()
@@ -284,16 +283,16 @@ func TestLongScheduleShowsItsFirstUnfinishedStep(t *testing.T) {
 		"PLAY… 1 …": {play.Failed, play.Pending, play.Waiting},
 		"PLAY… 2":   {play.Done, play.Failed, play.Skipped},
 	} {
-		var steps []detail.ScheduleStep
+		var steps []scene.ScheduleStep
 		for i, state := range states {
 			steps = append(steps,
-				detail.ScheduleStep{Text: fmt.Sprint(i, strings.Repeat("x", 40)), State: state})
+				scene.ScheduleStep{Text: fmt.Sprint(i, strings.Repeat("x", 40)), State: state})
 		}
 		row := textOf(painterWithCards().stepLines(steps, 1)[0])
 		checkRule(t, fmt.Sprint(states), strings.Join(findAll(`(PLAY…?|\d|…)`, row), " "), want)
 	}
 	for n := 1; n < 25; n++ {
-		steps := slices.Repeat([]detail.ScheduleStep{
+		steps := slices.Repeat([]scene.ScheduleStep{
 			{Text: strings.Repeat("x", n), State: play.Pending},
 		}, 200)
 		for _, line := range painterWithCards().stepLines(steps, 3) {

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/keyfit"
@@ -70,8 +69,8 @@ func (p *painter) drawSaga(a canvas.Area) {
 // sagaBox is the box of one step.
 type sagaBox struct {
 	*scene.SagaStep
-	detail.SagaStepText
-	status detail.Status
+	scene.SagaStepText
+	status scene.Status
 	keys   *keyfit.Set // of the whole scene
 }
 
@@ -84,7 +83,7 @@ func (b sagaBox) lines(w int) (lines []span) {
 	rest := span{b.Failure, inkOf(b.Tone)}
 	if b.Compensation != "" {
 		rest = span{"UNDO " + b.Compensation, style.Dim}
-	} else if b.status == detail.Succeeded {
+	} else if b.status == scene.Succeeded {
 		rest = span{"no compensation", style.Dim}
 	}
 	if rest.Text == "" {
@@ -98,7 +97,7 @@ func (b sagaBox) lines(w int) (lines []span) {
 
 func (b sagaBox) draw(a canvas.Area, hasStateOnBorder bool) {
 	frame, ink := canvas.Round, inkOf(b.Tone)
-	if b.status != detail.Succeeded {
+	if b.status != scene.Succeeded {
 		frame = canvas.Dashed
 	}
 	inside := inset(a.Box(frame, ink), edgeWidth)

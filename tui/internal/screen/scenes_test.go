@@ -6,7 +6,6 @@ import (
 
 	"conclave/engine"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 )
@@ -74,7 +73,7 @@ func version(value string, ts uint64) scene.Version { return scene.Version{Value
 func idle(testing.TB) *scene.Scene {
 	return &scene.Scene{
 		Protocol: "two-phase commit", Isolation: "snapshot", Seed: 7, Mode: scene.Paused,
-		Step: detail.Step{ShortProtocol: "2PC"},
+		Step: scene.Step{ShortProtocol: "2PC"},
 		Nodes: []scene.Node{
 			{Name: "n1", Range: "keys before j", Span: "before j", State: "up"},
 			{Name: "n2", Range: "keys j to r", Span: "j to r", State: "up"},

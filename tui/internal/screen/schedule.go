@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"conclave/repl/lang/play"
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 )
 
@@ -19,7 +19,7 @@ const scheduleLabel = "PLAY "
 func (p *painter) isPlayingSchedule() bool { return p.s.Step.Schedule.Steps != nil }
 
 // stepSpan returns a step with the mark of its state.
-func stepSpan(step detail.ScheduleStep) span {
+func stepSpan(step scene.ScheduleStep) span {
 	withState := "[" + step.Text + " " + cmp.Or(step.Failure, string(step.State)) + "]"
 	switch {
 	case step.IsCurrent:
@@ -58,7 +58,7 @@ func (p *painter) scheduleLines() []spans {
 
 // stepLines wraps the steps. If they need more than maxRows, the rows around the current step
 // remain.
-func (p *painter) stepLines(steps []detail.ScheduleStep, maxRows int) (lines []spans) {
+func (p *painter) stepLines(steps []scene.ScheduleStep, maxRows int) (lines []spans) {
 	w := p.lineWidth() - len(scheduleLabel) - ellipsisWidth
 	var rows []spans
 	// The view follows the current step, or else the first pending or waiting step, or else the

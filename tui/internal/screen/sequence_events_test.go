@@ -13,7 +13,6 @@ import (
 	"conclave/explain/sequence"
 	"conclave/explain/why"
 	"conclave/repl/diagram"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 )
 
@@ -155,7 +154,7 @@ func TestSequenceHasTheDiagramsOfTheStep(t *testing.T) {
 	p.s.Diagram = diagramOf(1, "1 n1 note")
 	step.Diagrams = []*diagram.Diagram{diagramOf(2, "6 n1 note"), diagramOf(3, "5 n1 note")}
 	step.Diagram = diagramOf(4, "7 n1 note")
-	detail.FactsOf(step).Account = accountOf()
+	step.Facts.Account = accountOf()
 	checkRule(t, "the transactions in focus", seqsOf(p.newSequence().Events), "5 6")
 	p.ui.state.ShowsSteps = true
 	checkRule(t, "listed steps need their own transaction", seqsOf(p.newSequence().Events), "7")

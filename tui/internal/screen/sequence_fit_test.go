@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"conclave/explain/sequence"
-	"conclave/tui/internal/detail"
 )
 
 func TestTopicOfTheLastEvent(t *testing.T) {
@@ -100,7 +99,7 @@ func TestDiagramFollowsTheUser(t *testing.T) {
 		"1|3|4": func(p *painter) { p.ui.Focus.Panel = Diagram },
 	} {
 		p := painterWithCards()
-		detail.FactsOf(&p.s.Step).Account = accountOf()
+		p.s.Step.Facts.Account = accountOf()
 		setUp(p)
 		rows, _ := p.newSequenceDiagram(&sequence.Merged{Events: parseEvents(events)}).fit(1)
 		checkRule(t, "rows", formatRows(rows), want)

@@ -9,7 +9,7 @@ import (
 
 	"conclave/explain/sequence"
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/phrase"
 )
@@ -183,7 +183,7 @@ func rowOfCount(rows [][]event, margins []margin) int {
 // in the wait-for graph, such as "alice retry". Its Label, such as "T4", follows if there is room.
 func (p *painter) marginNames(txn uint64) []string {
 	names := p.s.Step.Names
-	i := slices.IndexFunc(names, func(t detail.WaitNode) bool { return t.ID == txn })
+	i := slices.IndexFunc(names, func(t scene.WaitNode) bool { return t.ID == txn })
 	if i < 0 {
 		return []string{phrase.Txn(txn)}
 	}

@@ -7,7 +7,7 @@ import (
 
 	"conclave/explain/sequence"
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 )
 
@@ -379,7 +379,7 @@ func TestMarginOfTheSequenceDiagram(t *testing.T) {
 	} {
 		p := painterWithCards()
 		p.ui = &c.ui
-		detail.FactsOf(&p.s.Step).Account = accountOf()
+		p.s.Step.Facts.Account = accountOf()
 		c.s.Events = parseEvents(c.events)
 		p.addInFlight(c.s.Events)
 		p.drawSequence(rowsFrom(p.c.All(), 0, 3), p.newSequenceDiagram(&c.s))
@@ -389,7 +389,7 @@ func TestMarginOfTheSequenceDiagram(t *testing.T) {
 		}), c.want)
 	}
 	p := painterWithCards()
-	p.s.Step.Names = []detail.WaitNode{
+	p.s.Step.Names = []scene.WaitNode{
 		{ID: 1, Name: "alice", Label: "T1"},
 		{ID: 2, Name: "robert", Label: "T2"},
 		{ID: 3, Name: "alice", Label: "T3", Attempt: "retry"},

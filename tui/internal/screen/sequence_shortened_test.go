@@ -16,7 +16,6 @@ import (
 	"conclave/explain/why"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/util/testutil/testsize"
 )
@@ -87,7 +86,7 @@ func endingScene(c *engine.Cluster) *scene.Scene {
 	s := sceneOf(len(c.NodeNames()))
 	s.Diagram = diagram.Of(c.Trace(0), c.NodeNames(), 1)
 	s.Step.IsEnding = true
-	facts := detail.FactsOf(&s.Step)
+	facts := &s.Step.Facts
 	facts.Account = why.Of(c, 1, nil)
 	facts.Tail = sequence.ReadTail(c.Trace(0), c.Replicas() > 1)
 	return s

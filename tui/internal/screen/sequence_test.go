@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"conclave/engine/view"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 )
 
@@ -30,7 +29,7 @@ func TestMarginFits(t *testing.T) {
 func TestMessageLabelFits(t *testing.T) {
 	labels := view.ListOf("PREPARE T4", "PREPARE")
 	m := message{
-		Message: &scene.Message{Words: "PREPARE bob T4", Labels: labels, Fate: detail.Lost},
+		Message: &scene.Message{Words: "PREPARE bob T4", Labels: labels, Fate: scene.Lost},
 	}
 	for w, want := range map[int]string{
 		20: "PREPARE bob T4, lost",

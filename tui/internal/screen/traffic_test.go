@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"conclave/repl/session/traffic"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 )
@@ -17,7 +16,7 @@ func TestTrafficView(t *testing.T) {
 	s := &scene.Scene{
 		Nodes:    []scene.Node{{Name: "n1", State: "up"}},
 		Sessions: []scene.Session{{Name: "pgbench", Statement: insert, Answer: "waits for T3"}},
-		Step:     detail.Step{Waiting: []string{"pgbench"}},
+		Step:     scene.Step{Waiting: []string{"pgbench"}},
 		Traffic: &traffic.Report{
 			Seconds: []traffic.Second{
 				{Commits: 2400}, {Aborts: 9, HadNodeDown: true},

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/keyfit"
 	"conclave/util/text/phrase"
@@ -29,7 +29,7 @@ import (
 
 // waitForPicture returns the wait-for graph. The cards shrink to make room for it. Inside their
 // borders they keep one row if the graph is small enough to be shown whole, and otherwise three.
-func (p *painter) waitForPicture(g *detail.WaitGraph) picture {
+func (p *painter) waitForPicture(g *scene.WaitGraph) picture {
 	const smallGraph = 5 // transactions
 	minCardHeight := boxBorders + 3
 	if len(g.Txns) <= smallGraph {
@@ -50,7 +50,7 @@ func (p *painter) waitForPicture(g *detail.WaitGraph) picture {
 	}
 }
 
-func drawWaitFor(a canvas.Area, g *detail.WaitGraph, keys *keyfit.Set) {
+func drawWaitFor(a canvas.Area, g *scene.WaitGraph, keys *keyfit.Set) {
 	w, h := a.W-pictureMargins, a.H-titleRows
 	// A row is kept for the latest rule.
 	l := fitGraph(g, keys, w, h-min(len(g.Rules), 1))
@@ -68,8 +68,8 @@ func drawWaitFor(a canvas.Area, g *detail.WaitGraph, keys *keyfit.Set) {
 }
 
 // graphNote returns the legend that follows the title.
-func graphNote(g *detail.WaitGraph) string {
-	hasVictim := slices.ContainsFunc(g.Waits, func(w detail.WaitEdge) bool { return w.IsOver })
+func graphNote(g *scene.WaitGraph) string {
+	hasVictim := slices.ContainsFunc(g.Waits, func(w scene.WaitEdge) bool { return w.IsOver })
 	switch {
 	case hasVictim && g.CycleLen > 0:
 		return "a dashed wait has ended"
@@ -84,7 +84,7 @@ func graphNote(g *detail.WaitGraph) string {
 
 // drawGraphTitle draws the title, which counts the transactions that are not shown, and returns the
 // area below it.
-func drawGraphTitle(a canvas.Area, g *detail.WaitGraph, numShown int) canvas.Area {
+func drawGraphTitle(a canvas.Area, g *scene.WaitGraph, numShown int) canvas.Area {
 	total := len(g.Txns) + g.Omitted
 	status := span{Ink: style.Dim}
 	if total > numShown {
@@ -95,7 +95,7 @@ func drawGraphTitle(a canvas.Area, g *detail.WaitGraph, numShown int) canvas.Are
 
 // ruleLines returns the rules that have chosen the victims in at most h lines. It counts the
 // earlier ones that do not fit.
-func ruleLines(g *detail.WaitGraph, h int) (lines []string) {
+func ruleLines(g *scene.WaitGraph, h int) (lines []string) {
 	hidden := max(len(g.Rules)-max(h, 0), 0)
 	for _, rule := range g.Rules[hidden:] {
 		lines = append(lines, "✗ "+rule)
@@ -108,7 +108,7 @@ func ruleLines(g *detail.WaitGraph, h int) (lines []string) {
 
 // drawWaitList draws the cycle, or else the first wait, as text. It is for a graph whose boxes do
 // not fit.
-func drawWaitList(a canvas.Area, g *detail.WaitGraph, keys *keyfit.Set) {
+func drawWaitList(a canvas.Area, g *scene.WaitGraph, keys *keyfit.Set) {
 	// Without a cycle, the first transaction waits for the second.
 	path := g.Txns[:max(g.CycleLen, 2)]
 	body := drawGraphTitle(a, g, len(path))
@@ -118,7 +118,7 @@ func drawWaitList(a canvas.Area, g *detail.WaitGraph, keys *keyfit.Set) {
 	var text spans
 	for i := range path {
 		t, next := &path[i], &path[(i+1)%len(path)]
-		k := slices.IndexFunc(g.Waits, func(w detail.WaitEdge) bool {
+		k := slices.IndexFunc(g.Waits, func(w scene.WaitEdge) bool {
 			return w.From.ID == t.ID && w.To.ID == next.ID
 		})
 		// A path that is not a cycle has no wait back to its start.
@@ -144,7 +144,7 @@ func drawWaitList(a canvas.Area, g *detail.WaitGraph, keys *keyfit.Set) {
 	}
 }
 
-func isOnCycle(g *detail.WaitGraph, w *detail.WaitEdge) bool {
+func isOnCycle(g *scene.WaitGraph, w *scene.WaitEdge) bool {
 	for i, t := range g.Txns[:g.CycleLen] {
 		if t.ID == w.From.ID && g.Txns[(i+1)%g.CycleLen].ID == w.To.ID {
 			return true
@@ -154,7 +154,7 @@ func isOnCycle(g *detail.WaitGraph, w *detail.WaitEdge) bool {
 }
 
 // waitInk returns the style of an edge. The edges of the cycle stand out.
-func waitInk(g *detail.WaitGraph, w *detail.WaitEdge) style.Ink {
+func waitInk(g *scene.WaitGraph, w *scene.WaitEdge) style.Ink {
 	switch {
 	case isOnCycle(g, w):
 		return style.Bad

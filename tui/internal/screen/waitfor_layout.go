@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/text/keyfit"
 	"conclave/util/text/phrase"
@@ -48,7 +48,7 @@ var graphFormats = []graphFormat{
 }
 
 // boxText returns the text in the box of a transaction, as in " alice retry ✗ wounded ".
-func (f graphFormat) boxText(t *detail.WaitNode) spans {
+func (f graphFormat) boxText(t *scene.WaitNode) spans {
 	text := spans{{padded(phrase.Cut(t.Name, f.nameWidth)), style.Strong}}
 	if t.Attempt != "" {
 		text = append(text, span{t.Attempt + " ", style.Accent})
@@ -62,7 +62,7 @@ func (f graphFormat) boxText(t *detail.WaitNode) spans {
 }
 
 // request formats the mode and the key of a wait, as in "X(bob)".
-func (f graphFormat) request(w *detail.WaitEdge) string {
+func (f graphFormat) request(w *scene.WaitEdge) string {
 	key := f.keys.FitBetween(w.Key, f.keyWidth, f.widestKey)
 	// An edge of a precedence graph has no mode, and the mode of a wait may be unknown.
 	if w.Mode == "" {
@@ -72,14 +72,14 @@ func (f graphFormat) request(w *detail.WaitEdge) string {
 }
 
 // site names the node on which a request waits, as in "at n2".
-func (f graphFormat) site(w *detail.WaitEdge) string {
+func (f graphFormat) site(w *scene.WaitEdge) string {
 	if f.isBrief || w.Node == "" {
 		return w.Node
 	}
 	return "at " + w.Node
 }
 
-func (f graphFormat) label(w *detail.WaitEdge) string {
+func (f graphFormat) label(w *scene.WaitEdge) string {
 	return strings.TrimSpace(f.request(w) + " " + f.site(w))
 }
 
@@ -88,10 +88,10 @@ const boxRows = 3
 
 // waitBox is the box of a transaction.
 type waitBox struct {
-	txn   *detail.WaitNode
+	txn   *scene.WaitNode
 	text  spans
 	x, w  int
-	arrow *detail.WaitEdge // between this box and the next, in either direction; or nil
+	arrow *scene.WaitEdge // between this box and the next, in either direction; or nil
 	arcs  []*waitArc
 }
 
@@ -122,7 +122,7 @@ type arcPort struct {
 
 // graphLayout places a wait-for graph, or its most important transactions.
 type graphLayout struct {
-	graph  *detail.WaitGraph
+	graph  *scene.WaitGraph
 	format graphFormat
 	boxes  []waitBox  // from left to right
 	arcs   []*waitArc // shortest first
@@ -143,9 +143,9 @@ const minBoxAndGap = 8
 
 // fitGraph returns the layout of as many transactions as fit in w columns and h rows. It returns
 // nil if the cycle does not fit, or not even one wait.
-func fitGraph(g *detail.WaitGraph, keys *keyfit.Set, w, h int) *graphLayout {
+func fitGraph(g *scene.WaitGraph, keys *keyfit.Set, w, h int) *graphLayout {
 	formats := graphFormats
-	if !slices.ContainsFunc(g.Waits, func(w detail.WaitEdge) bool { return keyfit.IsLong(w.Key) }) {
+	if !slices.ContainsFunc(g.Waits, func(w scene.WaitEdge) bool { return keyfit.IsLong(w.Key) }) {
 		// The first format differs from the second only in the width of long keys.
 		formats = formats[1:]
 	}
@@ -167,13 +167,13 @@ func fitGraph(g *detail.WaitGraph, keys *keyfit.Set, w, h int) *graphLayout {
 
 // orderTxns orders the first n transactions so that many waits are between neighbours, and lead to
 // the right. It omits a transaction that has no wait with the others.
-func orderTxns(g *detail.WaitGraph, n int) (order []*detail.WaitNode) {
+func orderTxns(g *scene.WaitGraph, n int) (order []*scene.WaitNode) {
 	waitsFor := map[[2]uint64]bool{}
 	for _, w := range g.Waits {
 		waitsFor[[2]uint64{w.From.ID, w.To.ID}] = true
 	}
-	waits := func(a, b *detail.WaitNode) bool { return waitsFor[[2]uint64{a.ID, b.ID}] }
-	var all, rest []*detail.WaitNode
+	waits := func(a, b *scene.WaitNode) bool { return waitsFor[[2]uint64{a.ID, b.ID}] }
+	var all, rest []*scene.WaitNode
 	for i := range n {
 		all = append(all, &g.Txns[i])
 	}
@@ -182,15 +182,15 @@ func orderTxns(g *detail.WaitGraph, n int) (order []*detail.WaitNode) {
 		return all
 	}
 	for _, t := range all[g.CycleLen:] {
-		isAdjacent := func(o *detail.WaitNode) bool { return waits(t, o) || waits(o, t) }
+		isAdjacent := func(o *scene.WaitNode) bool { return waits(t, o) || waits(o, t) }
 		if slices.ContainsFunc(all, isAdjacent) {
 			rest = append(rest, t)
 		}
 	}
 	// Sorting by ID keeps the order stable between steps.
-	slices.SortFunc(rest, func(a, b *detail.WaitNode) int { return cmp.Compare(a.ID, b.ID) })
+	slices.SortFunc(rest, func(a, b *scene.WaitNode) int { return cmp.Compare(a.ID, b.ID) })
 	// tryInsert moves the first matching transaction from rest to an index of order.
-	tryInsert := func(at int, matches func(*detail.WaitNode) bool) bool {
+	tryInsert := func(at int, matches func(*scene.WaitNode) bool) bool {
 		i := slices.IndexFunc(rest, matches)
 		if i >= 0 {
 			order = slices.Insert(order, at, rest[i])
@@ -198,17 +198,17 @@ func orderTxns(g *detail.WaitGraph, n int) (order []*detail.WaitNode) {
 		}
 		return i >= 0
 	}
-	blocksNone := func(t *detail.WaitNode) bool {
-		return !slices.ContainsFunc(rest, func(o *detail.WaitNode) bool { return waits(o, t) })
+	blocksNone := func(t *scene.WaitNode) bool {
+		return !slices.ContainsFunc(rest, func(o *scene.WaitNode) bool { return waits(o, t) })
 	}
 	// The order begins with the cycle, and grows at its ends by the first of these cases that has a
 	// transaction t.
 	order = slices.Clone(all[:g.CycleLen])
 	for len(rest) > 0 {
 		end := len(order)
-		blocksLast := func(t *detail.WaitNode) bool { return waits(order[end-1], t) }
-		waitsForFirst := func(t *detail.WaitNode) bool { return waits(t, order[0]) }
-		waitsForLast := func(t *detail.WaitNode) bool { return waits(t, order[end-1]) }
+		blocksLast := func(t *scene.WaitNode) bool { return waits(order[end-1], t) }
+		waitsForFirst := func(t *scene.WaitNode) bool { return waits(t, order[0]) }
+		waitsForLast := func(t *scene.WaitNode) bool { return waits(t, order[end-1]) }
 		switch {
 		case end > 0 && tryInsert(end, blocksLast):
 		case end > 0 && tryInsert(0, waitsForFirst):
@@ -225,7 +225,7 @@ func orderTxns(g *detail.WaitGraph, n int) (order []*detail.WaitNode) {
 }
 
 // connect creates the boxes, and an arrow or an arc for each wait between them.
-func (l *graphLayout) connect(order []*detail.WaitNode) {
+func (l *graphLayout) connect(order []*scene.WaitNode) {
 	index := map[uint64]int{}
 	for i, t := range order {
 		index[t.ID] = i

@@ -8,23 +8,23 @@ import (
 	"testing"
 
 	"conclave/tui/internal/canvas"
-	"conclave/tui/internal/detail"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 )
 
 // graphOf returns a graph with a transaction for each digit of txns. In waits, "12" means that T1
 // waits for T2.
-func graphOf(txns string, cycleLen int, waits string) *detail.WaitGraph {
-	node := func(digit byte) detail.WaitNode {
-		return detail.WaitNode{ID: uint64(digit), Name: "T" + string(digit)}
+func graphOf(txns string, cycleLen int, waits string) *scene.WaitGraph {
+	node := func(digit byte) scene.WaitNode {
+		return scene.WaitNode{ID: uint64(digit), Name: "T" + string(digit)}
 	}
-	g := &detail.WaitGraph{CycleLen: cycleLen}
+	g := &scene.WaitGraph{CycleLen: cycleLen}
 	for i := range txns {
 		g.Txns = append(g.Txns, node(txns[i]))
 	}
 	for pair := range strings.FieldsSeq(waits) {
 		g.Waits = append(g.Waits,
-			detail.WaitEdge{
+			scene.WaitEdge{
 				From: node(pair[0]), To: node(pair[1]), Mode: "X", Key: "A", Node: "n1",
 			})
 	}
@@ -47,7 +47,7 @@ func TestOrderOfTheBoxes(t *testing.T) {
 	} {
 		order := orderTxns(graphOf(c.txns, c.cycleLen, c.waits), len(c.txns))
 		checkRule(t, c.rule,
-			joinEach(order, "", func(n *detail.WaitNode) any { return n.Name[1:] }), c.want)
+			joinEach(order, "", func(n *scene.WaitNode) any { return n.Name[1:] }), c.want)
 	}
 }
 
@@ -73,7 +73,7 @@ func TestNarrowGraphHasEachWaitBetweenItsBoxes(t *testing.T) {
 		}
 		var want []string
 		for _, e := range g.Waits {
-			hasBox := func(n detail.WaitNode) bool {
+			hasBox := func(n scene.WaitNode) bool {
 				return slices.ContainsFunc(l.boxes, func(b waitBox) bool { return *b.txn == n })
 			}
 			if hasBox(e.From) && hasBox(e.To) || waitInk(g, &e) == style.Bad {
@@ -132,15 +132,15 @@ func waitsOf(l *graphLayout, a canvas.Area) (waits []string) {
 }
 
 func TestLegendAndBoxesOfTheWaitForGraph(t *testing.T) {
-	draw := func(g *detail.WaitGraph, h int) []string {
+	draw := func(g *scene.WaitGraph, h int) []string {
 		return drawn(80, h, func(a canvas.Area) { drawWaitFor(a, g, nil) })
 	}
 	checkInOrder(t, draw(graphOf("12", 2, "12 21"), 5), "a cycle: deadlock", "╰─", "─ X(A) at n1 ─")
 	checkInOrder(t, draw(graphOf("123", 0, "12 32"), 4), "T1 │─", "▸│ T2 │◂", "─│ T3")
 	g := graphOf("123", 0, "12 23")
 	checkInOrder(t, draw(g, 2), "waits for; S shared", "… 1 more", "T1 ─ X(A) n1 ─▸ T2")
-	g.Waits[1] = detail.WaitEdge{From: g.Txns[1], To: g.Txns[2], Key: "B", IsOver: true}
-	g.Txns[1] = detail.WaitNode{ID: '2', Name: "bob", Label: "T9", Attempt: "retry", Fate: "dies"}
+	g.Waits[1] = scene.WaitEdge{From: g.Txns[1], To: g.Txns[2], Key: "B", IsOver: true}
+	g.Txns[1] = scene.WaitNode{ID: '2', Name: "bob", Label: "T9", Attempt: "retry", Fate: "dies"}
 	g.Rules = []string{"first", "second"}
 	checkInOrder(t, draw(g, 5), "was prevented", "─T9─", "╮ B ╭", "bob retry ✗ dies │╌",
 		"╯ at n1 ╰", "╯ ╰", "✗ second; 1 earlier")

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"conclave/repl/result"
-	"conclave/tui/internal/detail"
 	"conclave/tui/internal/style"
 	"conclave/util/text/kvtext"
 )
@@ -17,7 +16,7 @@ const maxWarningRows, maxFixRows, messageIndent = 4, 3, 2
 //	warning: the key is "cat,", because only white space separates words
 //	fix: BACK; PUT cat 7
 func (p *painter) warningLines() (lines []displayLine) {
-	facts := detail.FactsOf(&p.s.Step)
+	facts := &p.s.Step.Facts
 	for _, message := range facts.Warnings {
 		lines = append(lines, p.messageLines("warning: "+kvtext.Requote(message), style.Doubt)...)
 	}
@@ -34,7 +33,7 @@ func (p *painter) warningLines() (lines []displayLine) {
 // messageLines wraps a warning or a hint. If that would break the statement which the message advises, the
 // statement starts a row, so that it can be copied.
 func (p *painter) messageLines(message string, ink style.Ink) []displayLine {
-	w, statement := p.lineWidth(), detail.FactsOf(&p.s.Step).AdvisedCluster
+	w, statement := p.lineWidth(), p.s.Step.Facts.AdvisedCluster
 	rows := spans{{message, ink}}.wrap(w, messageIndent, maxWarningRows)
 	sentence, advises := strings.CutSuffix(message, " "+statement)
 	if !advises || strings.HasSuffix(rows[len(rows)-1].text(), statement) {

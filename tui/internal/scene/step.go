@@ -1,19 +1,4 @@
-// Package detail holds the types of those fields of a scene that only the screen reads.
-//
-// A step is what one key press or typed line has run, and the focus is what it is about. The
-// subject is the transaction whose phase the cards show, a card being the box of one node. The
-// picture, such as a sequence diagram, is below the cards. Below it are the divider, a line that
-// shows the first alarm (a sentence on a problem or an outcome), and the statements' results. The
-// account of a transaction is WHY's explanation of its state, in numbered steps. A tone selects a
-// colour. PLAY runs a textbook schedule, SCHEDULE judges one, and LOAD runs a workload. If a
-// statement runs event by event, its step takes several key presses, each of which is an action. A
-// caption is the narration of a script. The trace lists the cluster's events, each with a sequence
-// number.
-//
-// A program can reach the types' fields and methods through scene.Scene, so these are public API
-// and cannot change. Anything new that the screen needs belongs in Facts, which no program can
-// reach.
-package detail
+package scene
 
 import (
 	"cmp"
@@ -27,14 +12,14 @@ import (
 	"conclave/util/text/phrase"
 )
 
-// Isolated is the scene.Node.State of a node that a network partition separates from other nodes.
+// Isolated is the Node.State of a node that a network partition separates from other nodes.
 const Isolated = "cut off"
 
 // PartialCommit labels a transaction that has committed on some of its nodes only, and the cards of
 // its nodes.
 const PartialCommit = "PARTIAL COMMIT"
 
-// SideName names a side of a network partition, given its index in scene.Network.Cuts.
+// SideName names a side of a network partition, given its index in Network.Cuts.
 func SideName(i int) string {
 	if i > 'Z'-'A' {
 		return fmt.Sprint("side ", i+1)
@@ -42,13 +27,13 @@ func SideName(i int) string {
 	return fmt.Sprintf("side %c", 'A'+i)
 }
 
-// StaleLeader is the scene.Copy.Role of a leader whose term is lower than its group's.
+// StaleLeader is the Copy.Role of a leader whose term is lower than its group's.
 const StaleLeader = "stale leader"
 
-// ReadIndexRound is the scene.Message.RPC of a heartbeat that confirms a leader before a read.
+// ReadIndexRound is the Message.RPC of a heartbeat that confirms a leader before a read.
 const ReadIndexRound = "Heartbeat for ReadIndex"
 
-// Values of scene.Message.Fate.
+// Values of Message.Fate.
 const (
 	Arrived = "arrived"
 	Lost    = "lost"
@@ -113,16 +98,12 @@ type Step struct {
 	// diagrams lack.
 	StepStarts []StepStart
 
-	facts       Facts
-	keysInTexts []string
+	// KeysInTexts has the keys within the scene's texts, such as a record's Detail, that the screen
+	// may have to cut.
+	KeysInTexts []string
+
+	Facts Facts
 }
-
-// KeysInTexts returns the keys within a scene's texts, such as a record's Detail, that the screen
-// may have to cut. Like FactsOf, it is no method, so as to add nothing to the API.
-func KeysInTexts(s *Step) []string { return s.keysInTexts }
-
-// SetKeysInTexts sets what KeysInTexts returns.
-func SetKeysInTexts(s *Step, keys []string) { s.keysInTexts = keys }
 
 // TxnName returns the display name of a transaction of the cards or the results (see package
 // txnname).
@@ -140,7 +121,7 @@ type StepStart struct {
 	Tone        diagram.Tone
 }
 
-// Card is what a node's card shows in addition to its scene.Node.
+// Card is what a node's card shows in addition to its Node.
 type Card struct {
 	Phase       Phase
 	WillVoteNo  bool     // VOTE NO has told the node to refuse its next commit request
@@ -160,7 +141,7 @@ type Card struct {
 	WaiterModes map[Waiter]string // Shared, Exclusive or SnapshotRead
 }
 
-// Waiter identifies a queued request. Its fields are formatted as in a scene.Lock.
+// Waiter identifies a queued request. Its fields are formatted as in a Lock.
 type Waiter struct{ Txn, Key string }
 
 // Phase is a node's role and state in a transaction. It is zero if the node is not involved.
@@ -223,16 +204,10 @@ type Result struct {
 	// Advice says what to do if the subject's outcome is unknown. It replaces a Detail that does
 	// not fit.
 	Advice string
-	// repair is the sentence of Detail that says how to end the faults, or that nothing does. It is the
-	// last to be cut.
-	repair string
+	// Repair is the sentence of Detail that says how to end the faults, or that nothing does. It is
+	// the last to be cut.
+	Repair string
 }
-
-// RepairOf returns the repair in the Detail of r, or "". Like FactsOf, it keeps a field out of the API.
-func RepairOf(r Result) string { return r.repair }
-
-// SetRepair sets what RepairOf returns.
-func SetRepair(r *Result, sentence string) { r.repair = sentence }
 
 // Mark identifies a row of a card, or an arrow, that a result refers to.
 type Mark struct {

@@ -1,8 +1,8 @@
-package detail
+package scene
 
 import "conclave/repl/diagram"
 
-// NodeFacts is what a node's card needs beyond its scene.Node and its Card.
+// NodeFacts is what a node's card needs beyond its Node and its Card.
 type NodeFacts struct {
 	// Phases has the node's state in the subject for each of its roles, the participant's first. A
 	// node that is down has only the role OnDisk, whose state is what its log says.
@@ -52,7 +52,7 @@ type NodeFacts struct {
 	Records map[uint64]RecordFacts // by LSN
 }
 
-// RecordFacts is what a card needs beyond a scene.Record.
+// RecordFacts is what a card needs beyond a Record.
 type RecordFacts struct {
 	CommitTS     uint64 // or 0
 	Participants string // as the record's Detail lists them, or ""
@@ -63,7 +63,7 @@ type RecordFacts struct {
 	ShortDetail string
 }
 
-// OverwrittenEntry is the scene.Record.Type of a Raft entry that a later leader has replaced. The WAL is
+// OverwrittenEntry is the Record.Type of a Raft entry that a later leader has replaced. The WAL is
 // append-only, so the entry is still on the disk.
 const OverwrittenEntry = "overwritten"
 

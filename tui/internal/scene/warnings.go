@@ -1,4 +1,4 @@
-package detail
+package scene
 
 import (
 	"conclave/repl/lang"

@@ -1,4 +1,4 @@
-package detail
+package scene
 
 // WaitGraph is the wait-for graph: the waits in the lock table, and those for which the step has
 // aborted a transaction.

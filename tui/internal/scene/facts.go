@@ -1,4 +1,4 @@
-package detail
+package scene
 
 import (
 	"conclave/explain/sequence"
@@ -15,8 +15,8 @@ type Voter struct {
 	Txn  uint64
 }
 
-// Facts is what package drive tells the screen beyond the public fields of a scene. It is zero in a
-// scene that another program has built. Its user text is escaped.
+// Facts is what the screen and the playback decide by: the outcome of the step, and the state of its
+// transactions. Its user text is escaped.
 type Facts struct {
 	// ErrorLine is the line of the unexpected error that the script passes with its next statement.
 	// It is 0 if there is none.
@@ -106,9 +106,8 @@ type Facts struct {
 	// Account's transaction.
 	DecidingLSN map[string]uint64
 
-	// FirstFrame is the *scene.Scene with which the playing statement began, or nil if none is
-	// playing. This package cannot name that type, because package scene imports it.
-	FirstFrame any
+	// FirstFrame is the scene with which the playing statement began, or nil if none is playing.
+	FirstFrame *Scene
 
 	// Source returns the state from which package drive has built the scene, to mark the changes in the
 	// next one. That state is not part of the scene: its text is not escaped.
@@ -119,7 +118,7 @@ type Facts struct {
 	Layout *Layout
 }
 
-// SagaStepText is what the box of a saga's step shows beside its scene.SagaStep.
+// SagaStepText is what the box of a saga's step shows beside its SagaStep.
 type SagaStepText struct {
 	Action  string // the writes of its DO, or "" if another process has run it
 	Failure string // why it has failed, or ""
@@ -155,11 +154,6 @@ func (s Status) IsProblem() bool { return s == Unresolved || s == Failed }
 
 // Tone returns the tone in which the status is shown.
 func (s Status) Tone() diagram.Tone { return StatusTones[s] }
-
-// FactsOf returns the facts of a step, to read or to update. It is a function, because a method or
-// an exported field would make Facts, and every type that Facts leads to, part of the API of
-// package scene.
-func FactsOf(s *Step) *Facts { return &s.facts }
 
 // HasCommittedEverywhere reports whether an account is that of a commit that every participant has
 // applied.
