@@ -207,7 +207,7 @@ func (o *jsonWriter) row(t *result.Table, row []result.Cell) {
 			o.cell(t.Columns[c], cell)
 		}
 	}
-	if r := result.RecordOf(t, row); r != nil && r.Payload.NumWrites > 0 {
+	if r := t.RecordOf(row); r != nil && r.Payload.NumWrites > 0 {
 		o.key("writes").raw(string(walrows.AppendWrites(nil, &r.Payload)))
 		if n := walrows.NumOmitted(&r.Payload); n > 0 {
 			o.key("more_writes").int(int64(n))

@@ -81,11 +81,9 @@ type Options struct {
 	// IsLesson is set for `conclave lesson`, whose script goes on after an error such as CONFLICT.
 	IsLesson bool
 
-	remoteConn
+	// Remote, if not nil, is the connection of `conclave connect`, on which Run runs its statements.
+	Remote remote.Conn
 }
-
-// remoteConn holds the connection of `conclave connect`, if there is one.
-type remoteConn = remote.Attachment
 
 // Process returns the default Options for this process, before flags are parsed.
 func Process(lessons fs.FS) *Options {

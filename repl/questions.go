@@ -3,6 +3,7 @@ package repl
 import (
 	"errors"
 	"path/filepath"
+	"slices"
 
 	"conclave/repl/course/lesson"
 	"conclave/repl/course/quiz"
@@ -13,7 +14,6 @@ import (
 	"conclave/repl/session"
 	"conclave/repl/terminal"
 	"conclave/util/text/kvtext"
-	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -49,7 +49,7 @@ func (r *runner) withProgress(res *session.Result) *session.Result {
 	}
 	marked := *res
 	marked.Text = quiz.OpenProgress(r.opts.LookupEnv).List(lesson.Course(r.opts.Lessons), st.Name)
-	linear.Add(&marked, syllabus.FinishedMark)
+	marked.Alternatives = append(slices.Clip(marked.Alternatives), syllabus.FinishedMark)
 	return &marked
 }
 

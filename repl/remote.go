@@ -79,7 +79,7 @@ func (r *remoteRunner) greet() (notes []string) {
 			notes = append(notes, reply.Note)
 		}
 	})
-	if !r.isLost && r.text.isLinear() && !r.status.IsLinear {
+	if !r.isLost && r.text.IsLinear && !r.status.IsLinear {
 		notes = append(notes, "the server is an older conclave, which draws its pictures despite "+linear.Variable)
 	}
 	return notes
@@ -282,7 +282,7 @@ func (r *remoteRunner) noteSilence() {
 }
 
 func (r *remoteRunner) display() remote.Display {
-	d := remote.Display{HasColour: r.text.Style.hasColour(), IsLinear: r.text.isLinear(), IsASCII: r.text.isASCII()}
+	d := remote.Display{HasColour: r.text.Style.hasColour(), IsLinear: r.text.IsLinear, IsASCII: r.text.isASCII()}
 	d.Term, _ = r.opts.LookupEnv("TERM")
 	d.ColorTerm, _ = r.opts.LookupEnv("COLORTERM")
 	if r.text.Width != nil {

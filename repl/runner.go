@@ -83,7 +83,7 @@ func newRunner(o *Options) *runner {
 		return r
 	}
 	r.text = &Text{}
-	linear.SetMode(r.text, linear.IsRequested(o.LookupEnv))
+	r.text.IsLinear = linear.IsRequested(o.LookupEnv)
 	isASCII, _ := ascii.Setting(o.LookupEnv)
 	ascii.SetMode(r.text, isASCII)
 	if tty.UsesColour(string(o.Colour), r.out.isTerminal, o.LookupEnv) {
@@ -114,7 +114,7 @@ func (r *runner) startCluster(config session.Config) error {
 		}
 	}
 	if r.opts.IsLesson {
-		config = config.WithPassedErrors()
+		config.Tooling.PassesErrors = true
 	}
 	if r.text != nil {
 		config.Sourced = r.beforeSourced

@@ -17,7 +17,6 @@ import (
 	"conclave/repl/lang/trait"
 	"conclave/repl/lang/warning"
 	"conclave/repl/session"
-	"conclave/repl/session/remote"
 	"conclave/util/osfile/paths"
 	"conclave/util/osfile/signals"
 	"conclave/util/text/synonym"
@@ -291,7 +290,7 @@ func usageError(o *Options, err error) int {
 func Run(o *Options) int {
 	signals.IgnoreClosedPipes()
 	// The constant keeps the prompt of `conclave connect` out of the browser build.
-	if conn := remote.ConnOf(o.remoteConn); runtime.GOOS != "js" && conn != nil {
+	if conn := o.Remote; runtime.GOOS != "js" && conn != nil {
 		return runRemote(o, conn)
 	}
 	isOnlyStdin := len(o.Names) == 1 && isStdin(o.Names[0])

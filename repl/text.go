@@ -32,7 +32,8 @@ type Text struct {
 	tight  bool       // separate table columns by one space instead of two
 
 	symbolMode
-	linearMode
+	// IsLinear prints pictures and tables as sentences, for screen readers.
+	IsLinear bool
 	// captionHeading is the caption that may head a table of captions. It is kept only in linear mode.
 	captionHeading []captionCell
 }
@@ -51,7 +52,7 @@ type label struct {
 
 // Append appends the lines for r to dst.
 func (t *Text) Append(dst []byte, r *session.Result) []byte {
-	if t.isLinear() {
+	if t.IsLinear {
 		r = withoutPictures(r)
 	}
 	if t.isASCII() {
@@ -100,7 +101,7 @@ func (t *Text) appendSuccess(dst []byte, r *session.Result) []byte {
 	notes := t.notesFor(r)
 	switch stmt := r.Stmt.(type) {
 	case lang.Say:
-		if t.isLinear() {
+		if t.IsLinear {
 			return t.appendCaption(dst, t.wordCaption(stmt.Text), notes)
 		}
 		return t.appendCaption(dst, stmt.Text, notes)
@@ -128,7 +129,7 @@ func (t *Text) appendSuccess(dst []byte, r *session.Result) []byte {
 		return t.appendComparison(t.appendNotes(dst, notes), r)
 	case lang.Wal:
 		// As in a comparison, the columns move closer together if the table then fits the screen.
-		if r.Rows != nil && !t.isLinear() && !t.fits(r.Rows, false) && t.fits(r.Rows, true) {
+		if r.Rows != nil && !t.IsLinear && !t.fits(r.Rows, false) && t.fits(r.Rows, true) {
 			return (&Text{Style: t.Style, tight: true}).appendTable(t.appendNotes(dst, notes), r.Rows)
 		}
 	case lang.Why:
@@ -266,7 +267,7 @@ func (t *Text) appendPairs(dst []byte, r *session.Result, notes []string) []byte
 		return t.appendLine(dst, label{dim, "EMPTY"}, describeEmpty(r.Stmt), notes)
 	}
 	dst = t.appendNotes(dst, notes)
-	if t.isLinear() {
+	if t.IsLinear {
 		return appendPairsAsSentences(dst, r.Pairs)
 	}
 	limit := 0

@@ -59,7 +59,7 @@ func AnomalyText(a *result.Anomaly, summary string) string {
 func (t *Text) appendAnomalies(dst []byte, r *session.Result) []byte {
 	head := label{red, r.Error.Code}
 	for i, a := range anomaly.CausesFirst(r.Anomalies, func(a result.Anomaly) string { return a.Name }) {
-		if t.isLinear() {
+		if t.IsLinear {
 			a.Cycle = slices.Clone(a.Cycle)
 			for k, edge := range a.Cycle {
 				a.Cycle[k] = edgeAsWords(edge) + ":"

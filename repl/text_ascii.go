@@ -6,7 +6,6 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/util/text/ascii"
-	"conclave/util/text/linear"
 )
 
 // symbolMode says whether pictures are printed with ASCII characters.
@@ -27,7 +26,7 @@ func withASCIISymbols(r *session.Result) *session.Result {
 	case lang.HelpOn, lang.Lesson, lang.Schedule:
 		replaced.Text = ascii.Replace(r.Text)
 	}
-	for _, picture := range linear.Of(r) {
+	for _, picture := range r.Alternatives {
 		replaced.Text = strings.ReplaceAll(replaced.Text, picture.Drawing, ascii.Replace(picture.Drawing))
 	}
 	return &replaced

@@ -11,7 +11,7 @@ import (
 
 // appendComparison appends the table and summary of COMPARE.
 func (t *Text) appendComparison(dst []byte, r *session.Result) []byte {
-	if t.isLinear() {
+	if t.IsLinear {
 		dst = t.appendTable(dst, r.Rows)
 	} else {
 		dst = t.appendTableInParts(dst, r.Rows)

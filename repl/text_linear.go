@@ -12,18 +12,13 @@ import (
 
 // This file has the forms that Text uses in linear mode, which is for screen readers.
 
-// linearMode says whether pictures and tables are printed as sentences.
-type linearMode = linear.Mode
-
-func (t *Text) isLinear() bool { return linear.IsOn(t.linearMode) }
-
 // withoutPictures returns r with words in place of the pictures in its text.
 func withoutPictures(r *session.Result) *session.Result {
-	if linear.Of(r) == nil {
+	if r.Alternatives == nil {
 		return r
 	}
 	worded := *r
-	worded.Text = linear.Apply(r.Text, linear.Of(r))
+	worded.Text = linear.Apply(r.Text, r.Alternatives)
 	return &worded
 }
 

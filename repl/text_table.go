@@ -17,7 +17,7 @@ func (t *Text) appendTable(dst []byte, tab *result.Table) []byte {
 	if len(tab.Rows) == 0 {
 		return t.appendLine(dst, label{dim, "(no rows)"}, "", nil)
 	}
-	if t.isLinear() {
+	if t.IsLinear {
 		return appendRowsAsSentences(dst, tab)
 	}
 	// texts has the headers, and then the cells row by row. A small table stays on the stack.

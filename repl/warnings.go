@@ -107,7 +107,7 @@ func (r *runner) emit(res *session.Result) {
 
 // maybeExplainTab says how to use a fix, the first time that there is one.
 func (r *runner) maybeExplainTab() {
-	hasTabKey := r.text != nil && !r.text.isLinear() && !terminal.IsPlain(r.opts.LookupEnv)
+	hasTabKey := r.text != nil && !r.text.IsLinear && !terminal.IsPlain(r.opts.LookupEnv)
 	if r.fix != "" && !r.tabHintShown && hasTabKey {
 		r.tabHintShown = true
 		r.note("on an empty line, Tab types the fix")

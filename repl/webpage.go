@@ -11,7 +11,6 @@ import (
 	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/util/text/linear"
 )
 
 // pageLesson is a lesson that runs at the prompt in a browser. The terminal has its statements and
@@ -145,7 +144,7 @@ func (p *pageLesson) handleResult(res *session.Result) bool {
 	default:
 		// The panel repeats the result for a screen reader.
 		printer := new(Text)
-		linear.SetMode(printer, true)
+		printer.IsLinear = true
 		text := strings.TrimSpace(string(printer.Append(nil, res)))
 		p.view.Results = append(p.view.Results, res.Session+" ran "+res.Statement+": "+text)
 		return false

@@ -153,7 +153,8 @@ func (flags *dashFlags) run(o *repl.Options, args []string) int {
 
 // runWithNewSessions opens the sessions and the history of w, and shows the dashboard until it ends.
 func runWithNewSessions(o *repl.Options, w *World) int {
-	config := o.Config().WithPassedErrors()
+	config := o.Config()
+	config.Tooling.PassesErrors = true
 	// As at the plain prompt, an error does not end the run, and a terminal is available.
 	config.Policy = session.Prompt
 	config.Screen = true

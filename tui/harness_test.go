@@ -50,7 +50,8 @@ func newHarness(t testing.TB, script string, w, h int) *harness {
 	sess, err := session.New(session.Config{
 		Screen: true, Lessons: os.DirFS("../scripts"), Explore: explore.Statement,
 		Compare: compare.Scripts,
-	}.WithPassedErrors())
+		Tooling: session.ToolingConfig{PassesErrors: true},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -186,7 +186,7 @@ const describedWidth = 200
 // text.
 func describeTable(r *result.Result) (list []string) {
 	const maxRows = 20
-	if r.Rows == nil || linear.Of(r) != nil {
+	if r.Rows == nil || r.Alternatives != nil {
 		return describeText(r)
 	}
 	for i := range min(len(r.Rows.Rows), maxRows) {

@@ -9,8 +9,8 @@ import (
 )
 
 // The messages of a result or an error have IDs, but the dashboard shows names. A key or a value may look like
-// an ID, and advice such as "STATUS T4" needs the ID, so a message cannot be searched for IDs. Instead, its
-// holder keeps the sentences that mention a transaction as data.
+// an ID, and advice such as "STATUS T4" needs the ID, so a message cannot be searched for IDs. Instead, the
+// result or the error keeps the sentences that mention a transaction as data.
 
 // Sentence is a part of a message that mentions transactions.
 type Sentence interface {
@@ -48,8 +48,8 @@ func (f formatted) Named(names Namer) string {
 	return fmt.Sprintf(f.format, args...)
 }
 
-// Mentions lets the type that embeds it keep sentences. It has no exported field or method, so it adds
-// nothing to the API of that type. A copy of a holder can add sentences of its own.
+// Mentions holds the sentences of a message that mention transactions. A copy can add sentences
+// of its own.
 type Mentions struct{ latest *mention }
 
 type mention struct {
@@ -57,19 +57,11 @@ type mention struct {
 	earlier  *mention
 }
 
-func (m *Mentions) mentionList() *Mentions { return m }
+// Add records that the message contains a sentence.
+func (m *Mentions) Add(sentence Sentence) { m.latest = &mention{sentence, m.latest} }
 
-// Holder is a type that embeds Mentions.
-type Holder interface{ mentionList() *Mentions }
-
-// Mention records that the message of h contains a sentence.
-func Mention(h Holder, sentence Sentence) {
-	list := h.mentionList()
-	list.latest = &mention{sentence, list.latest}
-}
-
-// Sprintf is fmt.Sprintf for a part of the message of h. It records that part if an argument is a Sentence.
-func Sprintf(h Holder, format string, args ...any) string {
+// Sprintf is fmt.Sprintf for a part of the message. It records that part if an argument is a Sentence.
+func (m *Mentions) Sprintf(format string, args ...any) string {
 	isSentence := func(arg any) bool {
 		_, is := arg.(Sentence)
 		return is
@@ -78,15 +70,15 @@ func Sprintf(h Holder, format string, args ...any) string {
 		return fmt.Sprintf(format, args...)
 	}
 	sentence := formatted{format, slices.Clone(args)}
-	Mention(h, sentence)
+	m.Add(sentence)
 	return sentence.Named(nil)
 }
 
-// Rename returns the message of h, or a part of it, with names in the recorded sentences.
-func Rename(n Namer, h Holder, message string) string {
+// Rename returns the message, or a part of it, with names in the recorded sentences.
+func (m *Mentions) Rename(n Namer, message string) string {
 	var pairs []string
-	for m := h.mentionList().latest; m != nil; m = m.earlier {
-		pairs = append(pairs, m.sentence.Named(nil), m.sentence.Named(n))
+	for at := m.latest; at != nil; at = at.earlier {
+		pairs = append(pairs, at.sentence.Named(nil), at.sentence.Named(n))
 	}
 	return strings.NewReplacer(pairs...).Replace(message)
 }

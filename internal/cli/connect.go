@@ -8,7 +8,6 @@ import (
 	"conclave/repl"
 	"conclave/repl/command"
 	"conclave/repl/lang"
-	"conclave/repl/session/remote"
 )
 
 // exitNoServer is the exit code of a terminal that cannot connect, as of a server that cannot start.
@@ -67,6 +66,6 @@ func runConnect(o *repl.Options, name string, args []string) int {
 		return exitNoServer
 	}
 	defer conn.Close()
-	remote.Attach(o, conn)
+	o.Remote = conn
 	return repl.Run(o)
 }

@@ -193,5 +193,6 @@ func (s *scenario) simulate(seed uint64) *simulation {
 // newSimulation returns an empty simulation that includes the scenario's checkers.
 func (s *scenario) newSimulation() *simulation {
 	config := session.Config{Policy: session.Prompt, Trace: traceKept}
-	return s.newSimulationWith(config.WithTuning(s.tuning))
+	config.Tooling.Tuning = s.tuning
+	return s.newSimulationWith(config)
 }

@@ -110,9 +110,9 @@ type comparison struct {
 // compare runs a script under the configurations of --under.
 func (c *compareCmd) compare(config session.Config, script compare.Script) *comparison {
 	found := &comparison{}
-	config = config.WithLimitHandler(func(limit verdict.Limit) {
+	config.Tooling.HandleLimit = func(limit verdict.Limit) {
 		found.limits = append(found.limits, limit)
-	})
+	}
 	found.rows, found.text = compare.Scripts(script, c.names, config, func() bool { return false })
 	return found
 }
@@ -154,7 +154,7 @@ func (c *comparison) print(o *repl.Options, statement string) int {
 // printResult prints a result as the prompt would, and returns the exit code.
 func printResult(o *repl.Options, r *session.Result) int {
 	text := new(repl.Text)
-	linear.SetMode(text, linear.IsRequested(o.LookupEnv))
+	text.IsLinear = linear.IsRequested(o.LookupEnv)
 	isASCII, _ := ascii.Setting(o.LookupEnv)
 	ascii.SetMode(text, isASCII)
 	var printer repl.Printer = text

@@ -90,10 +90,11 @@ func (d *diagramFlags) run(o *repl.Options, args []string) int {
 	}
 	config, printHint := hintedConfig(o)
 	defer printHint()
-	config = config.WithWarningHandler(func(line string) {
+	config.Tooling.HandleWarning = func(line string) {
 		fmt.Fprintln(o.Stderr, lang.Escape(line))
-	})
-	text, failures, err := d.draw(script, config.WithPassedErrors(), format)
+	}
+	config.Tooling.PassesErrors = true
+	text, failures, err := d.draw(script, config, format)
 	if err != nil {
 		return Usage(o, "diagram", "%v", err)
 	}

@@ -38,7 +38,7 @@ func Scripts(
 		dropColumn(t, "waits")
 	}
 	var notes []string
-	handle := config.LimitHandler()
+	handle := config.Tooling.HandleLimit
 	if handle == nil {
 		handle = func(limit verdict.Limit) { notes = append(notes, verdict.Line(limit)) }
 	}

@@ -61,15 +61,15 @@ func (e *explanation) explainExceededOffset() {
 		return
 	}
 	source, clocks := c.Clocks()
-	if source == engine.LocalClocks || len(clocks) == 0 || e.maxOffset == 0 {
+	if source == engine.LocalClocks || len(clocks) == 0 || e.MaxOffset == 0 {
 		return
 	}
 	byOffset := func(a, b engine.ClockView) int { return cmp.Compare(a.Offset, b.Offset) }
 	fastest := slices.MaxFunc(clocks, byOffset)
 	slowest := slices.MinFunc(clocks, byOffset)
-	if skew := fastest.Offset - slowest.Offset; skew > e.maxOffset {
+	if skew := fastest.Offset - slowest.Offset; skew > e.MaxOffset {
 		e.addf("The physical clock of %s is %v ahead of that of %s, but %s assumes at most max-offset (%v). "+
-			"A message advances its receiver's clock to its sender's.", fastest.Node, skew, slowest.Node, source, e.maxOffset)
+			"A message advances its receiver's clock to its sender's.", fastest.Node, skew, slowest.Node, source, e.MaxOffset)
 	}
 }
 

@@ -51,38 +51,23 @@ type World struct {
 
 	Inquiry, LockLease, VoteTimeout time.Duration // the timeouts that can end a wait
 
-	isPlaybackPaused bool // the dashboard has switched AUTO off
+	// IsPlaybackPaused means that the dashboard, and not the user, has switched AUTO off.
+	IsPlaybackPaused bool
 
-	policy    engine.DeadlockPolicy
-	maxOffset time.Duration
-	// isPostgres has the names of the clients in the postgres dialect, in which ROLLBACK TO releases locks.
-	isPostgres map[string]bool
-	// txnWithoutError is an open transaction whose client has seen no error, or 0.
-	txnWithoutError uint64
-	// failedTxn is the transaction whose client has just got an error with needOfError, or 0.
-	failedTxn   uint64
-	needOfError repair.Need
+	// Deadlock and MaxOffset are the settings on which the rules of waits and clocks depend.
+	Deadlock  engine.DeadlockPolicy
+	MaxOffset time.Duration
+	// IsPostgres is set in the postgres dialect, in which ROLLBACK TO releases locks.
+	IsPostgres bool
+
+	// TxnWithoutError is an open transaction of which no statement has failed, whatever the engine
+	// has replied, or 0.
+	TxnWithoutError uint64
+	// TxnWithError is the transaction whose client has just got an error, or 0. NeedOfError is what a
+	// retry of the failed statement needs; the trace shows only how far that statement has got.
+	TxnWithError uint64
+	NeedOfError  repair.Need
 }
-
-// SetNeedOfError notes in w what a retry of the failed statement of a transaction needs. The trace shows only
-// how far that statement has got.
-func (w *World) SetNeedOfError(txn uint64, need repair.Need) {
-	w.failedTxn = txn
-	w.needOfError = need
-}
-
-// MarkWithoutError notes in w that no statement of an open transaction has failed, whatever the engine has replied.
-func (w *World) MarkWithoutError(txn uint64) { w.txnWithoutError = txn }
-
-// SetRuleSettings notes in w the settings on which the rules of waits and clocks depend.
-func (w *World) SetRuleSettings(policy engine.DeadlockPolicy, maxOffset time.Duration, isPostgres map[string]bool) {
-	w.policy = policy
-	w.maxOffset = maxOffset
-	w.isPostgres = isPostgres
-}
-
-// MarkPlaybackPaused notes in w that the dashboard, and not the user, has switched AUTO off.
-func (w *World) MarkPlaybackPaused() { w.isPlaybackPaused = true }
 
 // Client is a client session.
 type Client struct {
@@ -155,12 +140,9 @@ type Explanation struct {
 	Steps   []string
 	Rule    string
 
-	//lint:ignore U1000 Package linear reaches it through the interface Holder.
-	alternatives
+	// Alternatives holds the words for the pictures in Text.
+	Alternatives []linear.Alternative
 }
-
-// alternatives holds the words for the pictures in a text.
-type alternatives = linear.Attachment
 
 // explanation accumulates the paragraphs of one WHY. Each of its methods queries the cluster itself,
 // so they can be combined freely.
@@ -199,7 +181,7 @@ func (e *explanation) accountOf(txn uint64) *why.Account {
 func (e *explanation) modelOf(txn uint64) *txntrace.Txn {
 	if e.models[txn] == nil {
 		e.models[txn] = e.readModel(txn)
-		e.models[txn].AreErrorsHandled = txn == e.txnWithoutError
+		e.models[txn].AreErrorsHandled = txn == e.TxnWithoutError
 	}
 	return e.models[txn]
 }
@@ -235,7 +217,7 @@ func (e *explanation) addAccount(a *why.Account) {
 
 func (e *explanation) result() Explanation {
 	result := Explanation{Text: e.text}
-	linear.Add(&result, e.alternatives...)
+	result.Alternatives = e.alternatives
 	if a := e.account; a != nil {
 		result.Summary = a.Summary
 		result.Rule = a.Rule
@@ -289,7 +271,7 @@ func (e *explanation) suggestNext() {
 	switch {
 	case held:
 		e.addf("The cluster is paused at a BREAK: STEP runs the next event, RUN continues.")
-	case e.isPlaybackPaused:
+	case e.IsPlaybackPaused:
 		e.addf("Playback is paused: space resumes it.")
 	case !e.Cluster.Auto() && len(e.Cluster.Messages()) > 0:
 		e.addf("AUTO is OFF: STEP runs the next event, and RUN delivers the messages in flight.")

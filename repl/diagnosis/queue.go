@@ -84,9 +84,9 @@ func (e *explanation) explainNextHolders(wait *engine.WaitView, ahead []uint64) 
 		next := queue[i+1]
 		var effect string
 		switch {
-		case e.policy == engine.WaitDie && e.isOlder(first, next):
+		case e.Deadlock == engine.WaitDie && e.isOlder(first, next):
 			effect = "the younger " + e.name(next) + " dies"
-		case e.policy == engine.WoundWait && e.isOlder(next, first):
+		case e.Deadlock == engine.WoundWait && e.isOlder(next, first):
 			effect = "the older " + e.name(next) + " wounds it"
 		default:
 			continue
@@ -199,7 +199,7 @@ func (e *explanation) isOlder(txn, other uint64) bool {
 
 // addRuleOfWait adds the rule by which the deadlock policy lets a request wait.
 func (e *explanation) addRuleOfWait(wait *engine.WaitView) {
-	facts := why.Wait{Policy: e.policy, IsBehindRequest: wait.Behind != 0}
+	facts := why.Wait{Policy: e.Deadlock, IsBehindRequest: wait.Behind != 0}
 	if isPlainRead(wait) {
 		locks, _ := e.describeLocks(wait.Txn)
 		facts.ReadsWithoutLocks = locks == ""

@@ -145,9 +145,9 @@ func (e *explanation) needOfRetry(t *txntrace.Txn) (need repair.Need, hasMetOuta
 	if request := lastRequest(t); len(voters) == 0 && request != nil {
 		add(txntrace.Actor{Node: request.To.Node, Range: request.Sent.Range})
 	}
-	if t.ID == e.failedTxn {
-		need.Writes = need.Writes || e.needOfError.Writes
-		for _, name := range e.needOfError.Ranges {
+	if t.ID == e.TxnWithError {
+		need.Writes = need.Writes || e.NeedOfError.Writes
+		for _, name := range e.NeedOfError.Ranges {
 			if !slices.Contains(need.Ranges, name) {
 				need.Ranges = append(need.Ranges, name)
 			}

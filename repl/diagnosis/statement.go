@@ -178,7 +178,7 @@ func (e *explanation) explainHolderOpen(wait *engine.WaitView) {
 		grant := t.Last(txntrace.Now, func(v *txntrace.Event) bool { return v.EventKind() == engine.TraceGrant && v.Key() == wait.Key })
 		rollback := t.Last(txntrace.Now, func(v *txntrace.Event) bool { return v.Statement() == "ROLLBACK TO" })
 		if grant != nil && rollback != nil && grant.Seq < rollback.Seq {
-			e.addf("%s", why.RuleOfKeptLock(e.isPostgres[c.Name] || t.HasUnlockedEarly()))
+			e.addf("%s", why.RuleOfKeptLock(e.IsPostgres || t.HasUnlockedEarly()))
 		}
 		e.addf("%s is open and idle: COMMIT or ROLLBACK in session %s ends it.", name, c.Name)
 	case c.Name != "" && tablelock.TableOfWaitKey(wait.Key) != "":
@@ -206,7 +206,7 @@ func (e *explanation) explainPaused(who string, txn uint64) {
 	case paused:
 		e.addf("%s waits because the cluster has been paused since %s hit the BREAK at %s.", who, at.Node,
 			at.Point)
-	case e.isPlaybackPaused:
+	case e.IsPlaybackPaused:
 		e.addf("%s waits because playback is paused.", who)
 	default:
 		e.addf("%s waits because AUTO is OFF: events do not run automatically.", who)
@@ -221,7 +221,7 @@ func (e *explanation) explainPaused(who string, txn uint64) {
 			next += ", and " + phrase.Count(more, "more message")
 		}
 	}
-	if e.isPlaybackPaused {
+	if e.IsPlaybackPaused {
 		e.addf("%s. Space resumes playback.", next)
 		return
 	}

@@ -221,7 +221,7 @@ func (e *explanation) explainActive(txn uint64) {
 func (e *explanation) suggestRelease(txn uint64) bool {
 	c := &e.modelOf(txn).Coordinator
 	hasGivenUp := c.LastAnswer.IsErrorFor(view.ReasonLockTimeout) || c.LastAnswer.IsErrorFor(view.ReasonLocked)
-	if !hasGivenUp || c.Wait == nil || txn == e.txnWithoutError {
+	if !hasGivenUp || c.Wait == nil || txn == e.TxnWithoutError {
 		return false
 	}
 	var sessions []string

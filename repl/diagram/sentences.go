@@ -8,11 +8,9 @@ import (
 	"conclave/util/text/linear"
 )
 
-func init() { linear.OfDiagram = func(d any) string { return d.(*Diagram).sentences() } }
-
-// sentences returns the diagram as linear text. It has a numbered line for each item, in the order of
+// Sentences returns the diagram as linear text. It has a numbered line for each item, in the order of
 // the drawing, and a line with the time wherever that changes.
-func (d *Diagram) sentences() string {
+func (d *Diagram) Sentences() string {
 	title := linear.Sentence(strings.TrimSuffix(d.Name()+": "+d.subtitle(), ": "))
 	if d.Empty() {
 		return title + "\n" + notInTrace + "\n"

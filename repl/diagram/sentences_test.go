@@ -8,7 +8,6 @@ import (
 
 	"conclave/repl/diagram"
 	"conclave/util/testutil/testsize"
-	"conclave/util/text/linear"
 )
 
 // fateWords has the words that follow the label of a message that does not simply arrive.
@@ -35,7 +34,7 @@ func TestSentencesOfRandomRuns(t *testing.T) {
 
 func checkMessagesAreTold(t *testing.T, d *diagram.Diagram) {
 	t.Helper()
-	text := linear.OfDiagram(d)
+	text := d.Sentences()
 	unmatched := strings.Split(text, "\n")
 	for _, row := range d.Rows {
 		for _, item := range row.Items {
@@ -62,7 +61,7 @@ var changeOfState = regexp.MustCompile(`(n\d+) (?:(?:forces|writes) [^\n]*?, and
 
 func checkDoubtsAreTold(t *testing.T, d *diagram.Diagram) {
 	t.Helper()
-	text := linear.OfDiagram(d)
+	text := d.Sentences()
 	isInDoubt := map[string]bool{}
 	for _, match := range changeOfState.FindAllStringSubmatch(text, -1) {
 		isInDoubt[match[1]] = match[2] == "is now in doubt"

@@ -212,7 +212,7 @@ func Statement(
 		return e
 	}
 	e.Text, e.Wrong = r.Text(), r.Wrong
-	if handle := config.LimitHandler(); handle != nil {
+	if handle := config.Tooling.HandleLimit; handle != nil {
 		e.Text = r.textWithoutLimits()
 		for _, limit := range r.verdictLimits {
 			handle(limit)

@@ -103,7 +103,8 @@ func (r *Rubric) start(config session.Config) (a *attempt, err error) {
 	if len(r.patterns) > 0 || r.listsEvents {
 		a.log = &eventLog{txns: map[string]*loggedTxn{}}
 	}
-	a.sess, err = r.runSetup(config.WithWholeHistory(), a.log)
+	config.Tooling.KeepsWholeHistory = true
+	a.sess, err = r.runSetup(config, a.log)
 	return a, err
 }
 

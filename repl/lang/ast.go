@@ -26,13 +26,14 @@ type Statement struct {
 	Txn TxnID
 	// BareName, if not nil, is an argument such as r1 or T1 that the user may not have meant as data.
 	BareName *BareName
+	// Spelling is what the parser has noticed about how the statement was written.
+	Spelling Spelling
 
 	// canonical caches the canonical text. The parser sets it when the source is already canonical,
 	// as most lines of a long script are. To change Node, build a new Statement.
 	canonical string
 
 	refusalField // counts only if IsSaved is set
-	spellingField
 }
 
 // KeepText caches the canonical text, for callers that run the statement many times.

@@ -207,7 +207,7 @@ func (p *Parser) holdIfIncomplete(isValid bool) bool {
 func (p *Parser) mayWait(text string, isValid bool) bool {
 	switch {
 	case !isValid:
-		return !p.Typed || p.isInPaste || p.waitsIfTyped(parse.FirstTokens(text))
+		return !p.Typed || p.IsInPaste || p.waitsIfTyped(parse.FirstTokens(text))
 	case !p.postgres:
 		// On one line, DELETE FROM deletes a key.
 		return strings.Contains(text, "\n") && fold(parse.FirstTokens(text), "DELETE FROM")

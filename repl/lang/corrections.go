@@ -231,7 +231,7 @@ func explainTxnID(st Stmt, id TxnID, isLeading bool, err *Error) bool {
 	case does.Has(trait.Begins):
 		err.Meant = text
 		err.Txn = id
-		err.isTxnUncertain = true
+		err.IsTxnUncertain = true
 		prefix := id.String() + ":"
 		err.Message = "a transaction gets its ID when it begins: write " + text + ". To name its " +
 			"session, write " + prefix + " " + text + ", and " + prefix + " before each of its statements"
@@ -241,7 +241,7 @@ func explainTxnID(st Stmt, id TxnID, isLeading bool, err *Error) bool {
 	}
 	err.Meant = text
 	err.Txn = id
-	err.isTxnUncertain = !isLeading
+	err.IsTxnUncertain = !isLeading
 	if isLeading {
 		err.Message = "a statement takes no transaction ID: write " + text + ", in the transaction's session"
 	}

@@ -28,13 +28,13 @@ type Error struct {
 	// without the ID of that transaction.
 	Meant string
 	Txn   TxnID
+	// IsTxnUncertain means that Txn may be a part of the data, or the name of a session.
+	IsTxnUncertain bool
 	// Text is the statement as it was written, on one line, or "" if the error is not that of one statement.
 	Text string
 
 	// isStep means that the unknown first word is a step of a schedule, such as r1(A).
 	isStep bool
-	// isTxnUncertain means that Txn may be a part of the data, or the name of a session.
-	isTxnUncertain bool
 }
 
 // Error formats e as file:line:column: CODE: message.

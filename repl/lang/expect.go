@@ -1,10 +1,12 @@
 package lang
 
 import (
+	"cmp"
 	"math"
 	"strings"
 
 	"conclave/engine/errcode"
+	"conclave/repl/lang/trait"
 	"conclave/util/text/kvtext"
 )
 
@@ -183,4 +185,25 @@ func (w *writer) pair(p Pair) {
 		value = kvtext.Quoted(value)
 	}
 	w.emit(key + "=" + value)
+}
+
+// NextExpect returns the EXPECT in rest that compares the last result of session, or nil. current is the current
+// session before rest.
+func NextExpect(session, current string, rest []Statement) *Expect {
+	for _, st := range rest {
+		isOwn := cmp.Or(st.Session, current) == session
+		switch node := st.Node.(type) {
+		case Use:
+			current = node.Session
+		case Expect:
+			if isOwn {
+				return &node
+			}
+		default:
+			if isOwn && !RowOf(node).Does.Has(trait.KeepsLastResult) {
+				return nil
+			}
+		}
+	}
+	return nil
 }

@@ -75,6 +75,9 @@ func ParseLine(line string, lineNo int) ([]Statement, []*Error) {
 // ready to use.
 type Parser struct {
 	Typed bool // the lines are typed interactively, not read from a script
+	// IsInPaste means that the next line belongs to a paste of several. It then waits for more lines
+	// as in a file.
+	IsInPaste bool
 
 	lex             lexer
 	cursor          cursor
@@ -84,10 +87,9 @@ type Parser struct {
 	commentSessions commentSessions
 	refusals        refusalMarker
 	correctionDepth int // the number of corrections that the text has had; see reparse
-	bodyEnd         int // see parserStatus
+	bodyEnd         int // see ParserStatus
 
 	isFile          bool // ParseFile is parsing
-	isInPaste       bool // the line belongs to a paste of several
 	mayContinue     bool // Line is parsing
 	postgres        bool // SET dialect postgres has been parsed
 	legacy          bool // the first line was legacySaveHeader
@@ -174,7 +176,7 @@ func (p *Parser) parseText(out []Statement, line string, lineNo int) ([]Statemen
 }
 
 // isCheckedFirst reports whether all lines are known, and a syntax error keeps all of them from running.
-func (p *Parser) isCheckedFirst() bool { return p.isFile || p.isInPaste }
+func (p *Parser) isCheckedFirst() bool { return p.isFile || p.IsInPaste }
 
 // These are the errors for a line after a schedule that has not run.
 const (

@@ -1,14 +1,14 @@
 package lang
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
 
-	"conclave/repl/lang/trait"
 	"conclave/sql/parse"
 )
+
+// This file has what a reader of typed and pasted lines needs of a Parser; see package input.
 
 // EndBefore returns the statements that p holds if they end in a tentative statement that line does not continue, and
 // otherwise nil. A caller that runs each line as a unit runs these first, and then passes line to p.
@@ -18,12 +18,6 @@ func (p *Parser) EndBefore(line string) (stmts []Statement) {
 	}
 	return stmts
 }
-
-// IsTxnUncertain reports whether the Txn of e may be a part of the data, or the name of a session.
-func (e *Error) IsTxnUncertain() bool { return e.isTxnUncertain }
-
-// SetInPaste says whether the next line belongs to a paste of several. It then waits for more lines as in a file.
-func (p *Parser) SetInPaste(isInPaste bool) { p.isInPaste = isInPaste }
 
 // EndUnlessContinued returns the statements that p holds if they must not wait for the user to type, and otherwise
 // nil. They may wait for next, a line that has already been pasted, unless it is "".
@@ -37,27 +31,6 @@ func (p *Parser) EndUnlessContinued(next string) (stmts []Statement) {
 		stmts, _ = p.endTentative(nil)
 	}
 	return stmts
-}
-
-// NextExpect returns the EXPECT in rest that compares the last result of session, or nil. current is the current
-// session before rest.
-func NextExpect(session, current string, rest []Statement) *Expect {
-	for _, st := range rest {
-		isOwn := cmp.Or(st.Session, current) == session
-		switch node := st.Node.(type) {
-		case Use:
-			current = node.Session
-		case Expect:
-			if isOwn {
-				return &node
-			}
-		default:
-			if isOwn && !RowOf(node).Does.Has(trait.KeepsLastResult) {
-				return nil
-			}
-		}
-	}
-	return nil
 }
 
 // Clone returns a parser that parses the next lines as p would, and shares nothing with p that it could change.
@@ -80,8 +53,8 @@ func (p *Parser) Clone() Parser {
 	return c
 }
 
-// parserStatus is what a reader of lines needs to know of those that a Parser has seen.
-type parserStatus struct {
+// ParserStatus is what a reader of lines needs to know of those that a Parser has seen.
+type ParserStatus struct {
 	// BodyEnd is the last line with a part of a body, among the statements of several lines that have been parsed.
 	BodyEnd int
 
@@ -91,9 +64,9 @@ type parserStatus struct {
 	InTranscript bool // a line has started with a prompt since the latest call of Typing
 }
 
-// StatusOf returns the status of p.
-func (p *Parser) StatusOf() parserStatus {
-	status := parserStatus{BodyEnd: p.bodyEnd, InTranscript: p.pasted}
+// Status returns the status of p.
+func (p *Parser) Status() ParserStatus {
+	status := ParserStatus{BodyEnd: p.bodyEnd, InTranscript: p.pasted}
 	if h := p.pending; h != nil {
 		status.HasUsage = h.tentative.hasUsage
 		status.InText = h.kind == openComment || h.end.Quoted() || parse.InBody(&h.end)

@@ -18,8 +18,8 @@ type Schedule struct {
 
 	IsPartial bool // the steps end with an ellipsis
 
-	// begins holds the begin steps, which are not among Steps.
-	begins []beginStep
+	// Begins holds the begin steps, which are not among Steps.
+	Begins []BeginStep
 }
 
 // Action is a step of a schedule.

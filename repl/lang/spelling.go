@@ -13,14 +13,3 @@ type Spelling struct {
 	// IsFollowed means that a later statement of its line changes state, and so is the first that BACK undoes.
 	IsFollowed bool
 }
-
-// SpellingField is embedded in Statement, which it gives a Spelling without an exported name.
-type SpellingField struct{ written Spelling }
-
-func (f SpellingField) spelling() Spelling { return f.written }
-
-// SpellingIn returns the Spelling in a field, for the parser to fill in.
-func SpellingIn(f *SpellingField) *Spelling { return &f.written }
-
-// SpellingOf returns the Spelling of a Statement.
-func SpellingOf[S interface{ spelling() Spelling }](st S) Spelling { return st.spelling() }

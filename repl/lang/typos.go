@@ -16,12 +16,8 @@ import (
 // This file passes the words of a valid statement to the rules of package warning, and spells out the
 // statement that was meant.
 
-type spellingField = SpellingField
-
-func (s *Statement) written() *Spelling { return SpellingIn(&s.spellingField) }
-
 func (s *Statement) setTypo(typo warning.Warning) {
-	s.written().Typo = &typo
+	s.Spelling.Typo = &typo
 	s.Remark = typo.Message
 }
 
@@ -39,7 +35,7 @@ func (p *Parser) accept(st *Statement, toks []token) {
 	}
 	switch st.Node.(type) {
 	case Begin, SetTransaction, Set, setParameter:
-		st.written().NamesReadUncommitted = slices.ContainsFunc(toks[:len(toks)-1], isUncommitted)
+		st.Spelling.NamesReadUncommitted = slices.ContainsFunc(toks[:len(toks)-1], isUncommitted)
 	}
 	st.BareName = p.bareName(st.Node, toks)
 	p.out = append(p.out, *st)
@@ -102,7 +98,7 @@ func (p *Parser) checkSpelling(st *Statement, toks []token) {
 		return
 	}
 	if hasKeyArguments(st.Node) && !p.isSaved {
-		st.written().Arithmetic = findArithmetic(st.Node, toks)
+		st.Spelling.Arithmetic = findArithmetic(st.Node, toks)
 	}
 }
 
@@ -141,7 +137,7 @@ func findArithmetic(st Stmt, toks []token) (list *[]warning.Assignment) {
 func markFollowed(line []Statement) {
 	for i := len(line) - 1; i > 0; i-- {
 		next := &line[i]
-		line[i-1].written().IsFollowed = next.written().IsFollowed || !RowOf(next.Node).Does.Has(trait.Inspects)
+		line[i-1].Spelling.IsFollowed = next.Spelling.IsFollowed || !RowOf(next.Node).Does.Has(trait.Inspects)
 	}
 }
 

@@ -9,11 +9,9 @@ import (
 	"conclave/util/text/phrase"
 )
 
-func init() { linear.OfLoad = func(r any) string { return r.(*Report).sentences() } }
-
-// sentences returns what Text draws as linear text: a line for each interval, preceded by its marks, and then the
+// Sentences returns what Text draws as linear text: a line for each interval, preceded by its marks, and then the
 // summary.
-func (r *Report) sentences() string {
+func (r *Report) Sentences() string {
 	lines := []string{linear.Sentence(r.Title() + "; " + r.Setting)}
 	marks, intervals := r.Marks, r.Intervals()
 	for i, f := range intervals {

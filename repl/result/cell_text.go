@@ -5,30 +5,19 @@ import (
 	"strings"
 
 	"conclave/engine/protocol/timestamp"
-	"conclave/engine/view"
 	"conclave/explain/recordtext"
 	"conclave/repl/lang"
-	"conclave/repl/result/walrows"
 )
 
 // CellText formats cell c of a row. The detail of a log record gets its whole keys.
 func CellText(tab *Table, row []Cell, c int) string {
 	cell := row[c]
 	if tab.Columns[c].Name == "detail" {
-		if record := RecordOf(tab, row); record != nil {
+		if record := tab.RecordOf(row); record != nil {
 			cell.S = recordtext.WithWholeKeys(cell.S, &record.Payload)
 		}
 	}
 	return FormatCell(tab.Columns[c], cell)
-}
-
-// RecordOf returns the log record that a row of WAL describes, and nil for any other row.
-func RecordOf(tab *Table, row []Cell) *view.Record {
-	const nodeColumn, lsnColumn = 0, 1
-	if !walrows.HasRecords(tab) || len(row) <= lsnColumn {
-		return nil
-	}
-	return walrows.Find(tab, row[nodeColumn].S, uint64(row[lsnColumn].N))
 }
 
 // FormatCell formats a cell. User data is quoted as it would be typed, so that an empty string is

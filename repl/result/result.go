@@ -79,22 +79,15 @@ type Result struct {
 	// to the status, and the rest below.
 	Told  []string
 	Notes []string // side notes, such as "new session alice"
-	// Ambiguity is the message of the warning that another range may have been meant, or "".
-	//
-	// Deprecated: use Warnings.
-	Ambiguity string
 
 	Precedence *schedule.Graph // SCHEDULE
 	Load       *load.Report    // lets a caller redraw the chart at another size
 
-	//lint:ignore U1000 Package txnname reaches it through the interface Holder.
-	mentions
-	//lint:ignore U1000 Package linear reaches it through the interface Holder.
-	alternatives
+	// Mentions holds the sentences of Told and Notes that mention transactions.
+	Mentions txnname.Mentions
+	// Alternatives holds the words for the pictures in Text, for screen readers.
+	Alternatives []linear.Alternative
 }
-
-// alternatives holds the words for the pictures in a result's Text.
-type alternatives = linear.Attachment
 
 // Plain reports whether the statement succeeded, and neither inspects the cluster nor reads or
 // writes data.
@@ -183,12 +176,9 @@ type Error struct {
 
 	//lint:ignore U1000 Package repair reaches it through the interface Carrier.
 	repairs
-	//lint:ignore U1000 Package txnname reaches it through the interface Holder.
-	mentions
+	// Mentions holds the sentences of Message that mention transactions.
+	Mentions txnname.Mentions
 }
-
-// mentions holds the sentences that mention transactions: those of a message, or those of Told and Notes.
-type mentions = txnname.Mentions
 
 // repairs holds the faults and repairs with which the advice begins.
 type repairs = repair.Attachment
@@ -210,7 +200,7 @@ func (e *Error) Label() string {
 
 // Advise appends advice to the message, and returns e.
 func (e *Error) Advise(format string, args ...any) *Error {
-	advice := txnname.Sprintf(e, format, args...)
+	advice := e.Mentions.Sprintf(format, args...)
 	e.Message += " " + advice
 	if repair.TextOf(e) != "" {
 		advice = e.Advice + " " + advice

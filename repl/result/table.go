@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"conclave/engine/view"
 	"conclave/repl/lang"
-	"conclave/repl/result/walrows"
 )
 
 // Table holds the rows of an inspection statement or SELECT. As text its columns are aligned,
@@ -15,12 +15,9 @@ type Table struct {
 	Columns []Column
 	Rows    [][]Cell // each row has one cell per column
 
-	//lint:ignore U1000 Package walrows reaches it through the interface Table.
-	logRecords
+	// records holds the log records that the rows describe. It is nil except in a table of WAL.
+	records map[recordID]*view.Record
 }
-
-// logRecords holds the records that the rows of WAL describe.
-type logRecords = walrows.Attachment
 
 // Column is a column of a Table.
 type Column struct {

@@ -49,7 +49,7 @@ func New(config session.Config, hooks Hooks) (r *Runner, err error) {
 		r.hooks.Result = func(*session.Result) {}
 	}
 	// A COMPARE in the script inherits this configuration, and its runs must not report their warnings.
-	config = config.WithWarningHandler(nil)
+	config.Tooling.HandleWarning = nil
 	config.WriteFile = func(string, []byte) error { return nil }
 	config.Sourced = func(rest []lang.Statement, _ bool) { r.before(rest[0].Node) }
 	r.Sessions, err = session.New(config)

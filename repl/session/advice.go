@@ -85,7 +85,7 @@ func (s *Sessions) adviseOfCommittedParts(r *Result, e *Error) bool {
 			return false
 		}
 		d.Effect = repair.MayHaveCommitted
-		advice = txnname.Sprintf(e, "%s is still PRECOMMITTED on %s, and may commit there: STATUS %s reports its outcome",
+		advice = e.Mentions.Sprintf("%s is still PRECOMMITTED on %s, and may commit there: STATUS %s reports its outcome",
 			txnname.ID(r.Txn), phrase.And(nodes), r.Txn)
 	}
 	if len(d.Plan) > 0 {

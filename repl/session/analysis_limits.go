@@ -15,22 +15,14 @@ import (
 // This file turns the limits of a verdict of EXPLORE or COMPARE into warnings. Only the sessions know
 // one of them: that the user has configured the current cluster, on which the script does not run.
 
-// WithLimitHandler returns a configuration with which EXPLORE and COMPARE pass the limits of their
-// verdict to handle. Without a handler, the limits are part of their text.
-func (config Config) WithLimitHandler(handle func(verdict.Limit)) Config {
-	config.handleLimit = handle
-	return config
-}
-
-// LimitHandler returns the function that was given to WithLimitHandler, or nil.
-func (config Config) LimitHandler() func(verdict.Limit) { return config.handleLimit }
-
 // PendingTimers returns the statements that AFTER has scheduled and not yet run, sorted by time.
 func (t Tooling) PendingTimers() []*Timed { return t.sessions.timers.Pending() }
 
 // configFor returns the configuration for a checker whose limits become warnings of call.
 func (an analyzer) configFor(call *stmt.Call) Config {
-	return an.config.WithLimitHandler(func(limit verdict.Limit) { call.Warn(warning.ForLimit(limit)) })
+	config := an.config
+	config.Tooling.HandleLimit = func(limit verdict.Limit) { call.Warn(warning.ForLimit(limit)) }
+	return config
 }
 
 // chosenSettings returns the settings without the gc that a large data folder turns on by itself.

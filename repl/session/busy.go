@@ -7,7 +7,6 @@ import (
 	"conclave/engine/errcode"
 	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
-	"conclave/explain/txnname"
 	"conclave/repl/lang"
 	"conclave/repl/lang/warning"
 	"conclave/repl/session/internal/background"
@@ -25,7 +24,7 @@ func (w *wait) busyError(s *Sessions) *Error {
 	}
 	cancelled := "only that " + lang.Keyword(w.result.Stmt)
 	if w.client.Txn != nil {
-		cancelled = txnname.Sprintf(err, "that %s and %s", lang.Keyword(w.result.Stmt), w.client.TxnID())
+		cancelled = err.Mentions.Sprintf("that %s and %s", lang.Keyword(w.result.Stmt), w.client.TxnID())
 	}
 	if w.isAdmin() {
 		cancelled = "the wait"

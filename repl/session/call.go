@@ -8,6 +8,7 @@ import (
 	"conclave/engine/view"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
+	"conclave/repl/lang/warning"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
@@ -71,12 +72,12 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	if at.Line == 0 {
 		at.Line = st.Pos.Line
 	}
-	written := lang.SpellingOf(st)
+	written := st.Spelling
 	s.line.isFollowed = written.IsFollowed
 	if st.Txn != 0 {
 		st = c.checkTxnID(st)
 	}
-	var misread misreadName
+	var misread warning.Warning
 	if st.BareName != nil {
 		st, misread = checkBareName(s, st, at)
 	}
@@ -89,7 +90,7 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	call.initResult(s, &st, notes)
 	call.addToJournal(s, &journal.Entry{Statement: st, At: at})
 	if !s.replaying {
-		misread.addTo(call)
+		call.Warn(misread)
 		call.warnBeforeRun(s, &st, written)
 	}
 	s.clients.trackStatement(c, &st)

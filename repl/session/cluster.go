@@ -57,8 +57,8 @@ func (s *Sessions) engineOptions(topology settings.Topology) engine.Options {
 
 // useCluster makes cluster the store of the sessions.
 func (s *Sessions) useCluster(cluster *engine.Cluster, topology settings.Topology) {
-	if s.config.tuning != (tooling.Tuning{}) {
-		cluster.Tooling().Tune(s.config.tuning)
+	if s.config.Tooling.Tuning != (tooling.Tuning{}) {
+		cluster.Tooling().Tune(s.config.Tooling.Tuning)
 	}
 	s.eventsOfEarlierClusters = s.eventsOfRun()
 	s.cluster = cluster
@@ -74,7 +74,7 @@ func (s *Sessions) useCluster(cluster *engine.Cluster, topology settings.Topolog
 
 // limitHistory bounds the history to a number of transactions, unless all of it must be kept. 0 is unlimited.
 func (s *Sessions) limitHistory(txns int) {
-	if !s.config.keepsWholeHistory {
+	if !s.config.Tooling.KeepsWholeHistory {
 		s.cluster.LimitHistory(txns)
 	}
 }

@@ -6,8 +6,6 @@ import (
 	"io/fs"
 
 	"conclave/engine/errcode"
-	"conclave/engine/tooling"
-	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
@@ -45,10 +43,6 @@ type Config struct {
 	// Dir, if not "", is the folder that keeps the cluster; see engine.Options. Nodes, Splits and
 	// Replicas then default to the folder's. End or CloseDir closes it.
 	Dir string
-	// Provisional is that of engine.Options.
-	//
-	// Deprecated: only conclave serve needs it.
-	Provisional bool
 
 	Policy Policy
 	// Screen reports that a terminal is available for DASHBOARD. The caller opens the dashboard
@@ -85,17 +79,11 @@ type Config struct {
 	// Connect, if not nil, connects to a real database that replaces the simulated cluster.
 	Connect func() (Server, error)
 
+	// Tooling is outside the supported API. Leave it zero.
+	Tooling ToolingConfig
+
 	practice  *practice   // the latest start or end of an exercise, or nil
-	reviewSet setReviewer // nil except on a server
-	// tuning applies to each cluster. Only tests set it.
-	tuning tooling.Tuning
-
-	keepsWholeHistory bool // see hooks.WithWholeHistory
-	passesErrors      bool // see hooks.WithPassedErrors
-
-	handleLimit   func(verdict.Limit) // see hooks.WithLimitHandler
-	handleHint    func(string)        // see hooks.WithHintHandler
-	handleWarning func(string)        // see hooks.WithWarningHandler
+	reviewSet SetReviewer // nil except on a server
 }
 
 // defaultTopology returns the topology of a CLUSTER without arguments.

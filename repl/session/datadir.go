@@ -29,13 +29,6 @@ type dataDir struct {
 	gc        folderGC
 }
 
-// NewProvisional is like New, but a new data folder counts as empty until
-// engine.Tooling.Establish.
-func (config Config) NewProvisional() (*Sessions, error) {
-	config.Provisional = true
-	return New(config)
-}
-
 // Recovered returns a sentence about the data that New found in Config.Dir, or "" if the cluster is
 // new or in memory.
 func (t Tooling) Recovered() string {
@@ -120,7 +113,7 @@ func (s *Sessions) openDir() error {
 	o := s.engineOptions(topology)
 	o.Dir, o.Nodes = AtHome(config.Dir), config.Nodes
 	open := engine.New
-	if config.Provisional {
+	if config.Tooling.IsProvisional {
 		open = engine.NewProvisional
 	}
 	cluster, err := open(o)

@@ -54,7 +54,7 @@ func TestLargeFolderTurnsOnGC(t *testing.T) {
 func TestProvisionalFolderStaysNew(t *testing.T) {
 	dir := t.TempDir()
 	for range 2 {
-		s, err := Config{Dir: dir}.NewProvisional()
+		s, err := New(Config{Dir: dir, Tooling: ToolingConfig{IsProvisional: true}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -19,7 +19,6 @@ import (
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
 	"conclave/util/osfile/userfile"
-	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -75,7 +74,7 @@ func handleLoad(s *Sessions, call *callState, st lang.Load) *Error {
 	l.run()
 	report := l.end()
 	call.Result.Load = report
-	call.Draw(report.Text(), linear.OfLoad(report))
+	call.Draw(report.Text(), report.Sentences())
 	call.Result.Rows, call.Result.Total = loadRows(report, report.Intervals()...),
 		loadRows(report, report.Total())
 	if draw != nil && !s.replaying {

@@ -54,15 +54,15 @@ func nameError(r *Result, names txnname.Namer) *Error {
 		err.Message = nameSubject(err.Message, r.Txn, names)
 	}
 	// The advice may quote a sentence that r has recorded.
-	err.Message = txnname.Rename(names, r, txnname.Rename(names, &err, err.Message))
-	err.Advice = txnname.Rename(names, r, txnname.Rename(names, &err, err.Advice))
+	err.Message = r.Mentions.Rename(names, err.Mentions.Rename(names, err.Message))
+	err.Advice = r.Mentions.Rename(names, err.Mentions.Rename(names, err.Advice))
 	return &err
 }
 
 // renameAll returns sentences of r with names.
 func renameAll(r *Result, sentences []string, names txnname.Namer) (named []string) {
 	for _, sentence := range sentences {
-		named = append(named, txnname.Rename(names, r, sentence))
+		named = append(named, r.Mentions.Rename(names, sentence))
 	}
 	return named
 }

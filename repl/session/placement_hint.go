@@ -182,19 +182,12 @@ func (t Tooling) AdvisedCluster() string {
 	return ""
 }
 
-// WithHintHandler returns a configuration for a tool that runs a script in sessions of its own. ReportHint
-// passes the PlacementHint of those sessions to handle.
-func (config Config) WithHintHandler(handle func(hint string)) Config {
-	config.handleHint = handle
-	return config
-}
-
 // ReportHint passes the PlacementHint of s, if there is one, to the handler of config, if there is one.
 func (t Tooling) ReportHint(config Config) {
-	if config.handleHint == nil {
+	if config.Tooling.HandleHint == nil {
 		return
 	}
 	if hint := t.sessions.placementHint(); hint != "" {
-		config.handleHint(hint)
+		config.Tooling.HandleHint(hint)
 	}
 }

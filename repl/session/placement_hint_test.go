@@ -35,7 +35,8 @@ func TestFirstOnePhaseCommitOfSeveralKeysHasAHint(t *testing.T) {
 func runForAdvice(t *testing.T, config Config, script string) *Sessions {
 	t.Helper()
 	config.Policy = Stop
-	s, err := New(config.WithPassedErrors())
+	config.Tooling.PassesErrors = true
+	s, err := New(config)
 	if err != nil {
 		t.Fatal(err)
 	}

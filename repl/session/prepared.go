@@ -124,7 +124,7 @@ func describePrepared(r *Result, name string) []string {
 		votes = []string{"nothing written"}
 	}
 	return []string{
-		txnname.Sprintf(r, "%s is prepared as %s: %s", txnname.ID(r.Txn), name, strings.Join(votes, ", ")),
+		r.Mentions.Sprintf("%s is prepared as %s: %s", txnname.ID(r.Txn), name, strings.Join(votes, ", ")),
 		fmt.Sprintf("COMMIT PREPARED %s or ROLLBACK PREPARED %s ends it.", name, name),
 	}
 }

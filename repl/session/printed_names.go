@@ -20,23 +20,10 @@ import (
 // file says how such a word was understood where the user may have meant the range, the node, the
 // transaction or the message.
 
-// misreadName is the warning on a statement's BareName, or else zero.
-type misreadName struct {
-	warning.Warning
-	isOfRange bool // the statement may select another range than the user meant
-}
-
-func (m *misreadName) addTo(call *callState) {
-	call.Warn(m.Warning)
-	if m.isOfRange {
-		call.Result.Ambiguity = m.Message // released programs read it
-	}
-}
-
 // checkBareName returns st and the warning on its BareName. If st was typed and
 // may select another range than the user meant, a syntax error takes its place. The journal then has that
 // error, so a replay need not know what was typed.
-func checkBareName(s *Sessions, st lang.Statement, at Place) (_ lang.Statement, m misreadName) {
+func checkBareName(s *Sessions, st lang.Statement, at Place) (_ lang.Statement, m warning.Warning) {
 	word := st.BareName.Word
 	inner := scheduledBy(st.Node)
 	kind, advice := describeName(s, word)
@@ -53,7 +40,7 @@ func checkBareName(s *Sessions, st lang.Statement, at Place) (_ lang.Statement, 
 			ambiguity, meant := describeAmbiguity(st, kind, advice, holder)
 			isTyped := st.BareName.IsTyped && s.config.Policy == Prompt && at.File == stmt.Interactive
 			if !isTyped {
-				return st, misreadName{Warning: ambiguity, isOfRange: true}
+				return st, ambiguity
 			}
 			return reject(st, &lang.Error{Message: ambiguity.Message, Meant: meant}), m
 		}
@@ -71,7 +58,7 @@ func checkBareName(s *Sessions, st lang.Statement, at Place) (_ lang.Statement, 
 		isLiteral = slices.ContainsFunc(s.cluster.Prepared(), func(p engine.PreparedView) bool { return p.Name == word })
 	}
 	if !isLiteral && st.Remark == "" {
-		m.Warning = warning.WithFix(warning.OtherReading(word, readAs, kind, advice), fix)
+		m = warning.WithFix(warning.OtherReading(word, readAs, kind, advice), fix)
 	}
 	return st, m
 }

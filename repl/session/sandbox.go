@@ -59,13 +59,6 @@ func (t Tooling) Sandbox(run func()) {
 	s.SetPolicy(policy)
 }
 
-// WithWholeHistory returns a configuration under which neither SET history n nor a long LOAD drops a
-// transaction from the history. The caller must bound the memory.
-func (config Config) WithWholeHistory() Config {
-	config.keepsWholeHistory = true
-	return config
-}
-
 // cancelWaiting cancels the blocked statements, and then rolls back the transactions of the clients
 // that have disconnected. In the other order, the released locks would let the statements run.
 func (s *Sessions) cancelWaiting() {

@@ -22,21 +22,14 @@ var passableCodes = []string{
 	errcode.Unavailable, errcode.OutcomeUnknown, errcode.TxnAborted,
 }
 
-// WithPassedErrors returns a configuration under which scripts pass errors. It is for commands that have no
-// flag --keep-going, so their advice does not name that flag.
-func (config Config) WithPassedErrors() Config {
-	config.passesErrors = true
-	return config
-}
-
 // PassErrors makes scripts pass errors until stop is called. It is for a dashboard that borrows the sessions
 // of the prompt.
 func (t Tooling) PassErrors() (stop func()) {
 	s := t.sessions
-	before, passed := s.config.passesErrors, s.script.passed
-	s.config.passesErrors = true
+	before, passed := s.config.Tooling.PassesErrors, s.script.passed
+	s.config.Tooling.PassesErrors = true
 	return func() {
-		s.config.passesErrors = before
+		s.config.Tooling.PassesErrors = before
 		s.script.passed = passed
 	}
 }
@@ -44,7 +37,7 @@ func (t Tooling) PassErrors() (stop func()) {
 // canPass reports whether the script goes on after the error f. It does not if the rest of the script could
 // commit a part of a transaction. Sourced files and saved runs have rules of their own.
 func (s *Sessions) canPass(f Failure) bool {
-	if !s.config.passesErrors || s.outsideState() != "" {
+	if !s.config.Tooling.PassesErrors || s.outsideState() != "" {
 		return false
 	}
 	hasOwnRule := f.isSourced || s.script.saved.isDifference(f)
@@ -109,7 +102,7 @@ func (r scriptReport) PassedErrors() []Failure {
 
 // isUnsafeAfterPassing reports whether a script that has passed an error must halt before st.
 func (s *Sessions) isUnsafeAfterPassing(st *lang.Statement) bool {
-	return s.config.passesErrors && s.tracksFailures() && journal.TraitsOf(st.Node).Has(journal.OutsideEffect)
+	return s.config.Tooling.PassesErrors && s.tracksFailures() && journal.TraitsOf(st.Node).Has(journal.OutsideEffect)
 }
 
 // unsafeFailure returns the failure of a script that has passed an error, and halts before st.

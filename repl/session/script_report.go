@@ -56,7 +56,7 @@ func (s *Sessions) scriptReport() scriptReport {
 		saved:           s.script.saved,
 		passed:          s.script.passed,
 		outsideState:    s.outsideState(),
-		hasKeepGoing:    !s.config.passesErrors,
+		hasKeepGoing:    !s.config.Tooling.PassesErrors,
 	}
 }
 

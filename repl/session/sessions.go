@@ -61,7 +61,7 @@ type Sessions struct {
 
 	timing, quit bool
 	script       script
-	heldFailures []Failure // see hooks.TakeFailures
+	heldFailures []Failure // see Tooling.TakeFailures
 	line         lineState
 	paste        pasteState
 	sources      sourceGuard
@@ -71,9 +71,9 @@ type Sessions struct {
 	enlisted     enlistState
 	trials       refusalTrials
 
-	needsExactReplay bool          // see hooks.SetExactReplay
-	isPlayingBack    func() bool   // see hooks.ObservePlayback; nil without a dashboard
-	promptResults    promptResults // see hooks.SetPromptResults
+	needsExactReplay bool          // see Tooling.SetExactReplay
+	isPlayingBack    func() bool   // see Tooling.ObservePlayback; nil without a dashboard
+	promptResults    promptResults // see Tooling.SetPromptResults
 }
 
 // state is everything that BACK restores. It must be plain data, without closures or goroutines,

@@ -23,7 +23,6 @@ import (
 	"conclave/sql/schema"
 	"conclave/sql/sqlerr"
 	"conclave/sql/types"
-	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -180,7 +179,7 @@ func (q *query) Poll() error {
 // fill copies the query's output into r.
 func (q *query) fill(r *Result) {
 	r.Text, r.Told = q.Text, q.Told
-	linear.Add(r, linear.Of(&q.Answer)...)
+	r.Alternatives = append(r.Alternatives, q.Answer.Alternatives...)
 	columns := q.Columns
 	if q.utility != nil {
 		columns = q.conn.Finish(q.utility, q.Call, &q.Answer).Columns

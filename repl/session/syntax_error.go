@@ -199,7 +199,7 @@ func (cs *clientSet) explainTxnID(c *client, e *lang.Error) (message string, _ g
 			meant = holder.Name + ": " + meant
 		}
 		return fmt.Sprintf("%s. To run it in %s, write %s", rule, holder.TxnName(), meant), guess{e.Meant, holder.Name}
-	case e.IsTxnUncertain():
+	case e.IsTxnUncertain:
 		return e.Message, guess{}
 	case c.Txn != nil:
 		return fmt.Sprintf("%s, and %s is not open. To run it in %s, write %s",

@@ -1,6 +1,9 @@
 package session
 
-import "conclave/engine/tooling"
+import (
+	"conclave/engine/tooling"
+	"conclave/explain/verdict"
+)
 
 // Tooling has the operations on sessions that only conclave's own packages need. It is no part of
 // the supported API: its methods may change in any release. Each is in the file of its subject.
@@ -9,8 +12,27 @@ type Tooling struct{ sessions *Sessions }
 // Tooling returns the operations that are outside the supported API.
 func (s *Sessions) Tooling() Tooling { return Tooling{s} }
 
-// WithTuning returns a configuration whose clusters all get t.
-func (config Config) WithTuning(t tooling.Tuning) Config {
-	config.tuning = t
-	return config
+// ToolingConfig has the options that only conclave's own commands and tests need. It is no part of
+// the supported API: its fields may change in any release.
+type ToolingConfig struct {
+	// IsProvisional makes a new data folder count as empty until engine.Tooling.Establish.
+	IsProvisional bool
+	// Tuning applies to each cluster. Only tests set it.
+	Tuning tooling.Tuning
+	// KeepsWholeHistory means that neither SET history n nor a long LOAD drops a transaction from the
+	// history. The caller must bound the memory.
+	KeepsWholeHistory bool
+	// PassesErrors lets scripts go on after an error such as CONFLICT. It is for commands that have no
+	// flag --keep-going, so their advice does not name that flag.
+	PassesErrors bool
+
+	// HandleLimit receives the limits of a verdict of EXPLORE or COMPARE. If it is nil, the limits are
+	// part of the verdict's text.
+	HandleLimit func(verdict.Limit)
+	// HandleHint, if not nil, receives the PlacementHint from Tooling.ReportHint. It is for a command
+	// that runs a script in sessions of its own.
+	HandleHint func(hint string)
+	// HandleWarning, if not nil, receives each line of a warning from Tooling.ReportWarnings. It is
+	// for a command that runs a script without printing its results.
+	HandleWarning func(line string)
 }

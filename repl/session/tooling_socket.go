@@ -12,7 +12,7 @@ import (
 )
 
 // A connection of `conclave serve` runs its SQL on the engine itself. It has a session only for
-// conclave's own commands, and so that WHY and the dashboard show it. These hooks keep that session
+// conclave's own commands, and so that WHY and the dashboard show it. These methods keep that session
 // up to date.
 
 // AddSession creates a session, unless it exists.
@@ -93,8 +93,8 @@ func (t Tooling) SetLastResult(name string, r *Result) {
 	c.last, c.lastCall, c.lastEntry = r, nil, -1
 }
 
-// setReviewer returns the limit of a SET on a server, or nil, and whether the setting keeps its value.
-type setReviewer = func(lang.Set) (limit verdict.Limit, isIgnored bool)
+// SetReviewer returns the limit of a SET on a server, or nil, and whether the setting keeps its value.
+type SetReviewer func(lang.Set) (limit verdict.Limit, isIgnored bool)
 
 // ReviewSets makes each SET ask review first.
-func (t Tooling) ReviewSets(review setReviewer) { t.sessions.config.reviewSet = review }
+func (t Tooling) ReviewSets(review SetReviewer) { t.sessions.config.reviewSet = review }

@@ -124,7 +124,7 @@ func (c *client) endAndChain(s *Sessions, r *Result, committed, chains bool) {
 		r.Notes = append(r.Notes, "no transaction has begun: "+err.Message)
 		return
 	}
-	r.Notes = append(r.Notes, txnname.Sprintf(r, "%s has begun", c.TxnID()))
+	r.Notes = append(r.Notes, r.Mentions.Sprintf("%s has begun", c.TxnID()))
 }
 
 // liveNode returns the name of a node that exists and is up, or an error.
@@ -232,7 +232,7 @@ func (s *Sessions) rollBackQuietly(c *client) {
 func (s *Sessions) recordOwner(c *stmt.Client, t Txn) {
 	id := t.ID()
 	s.owners.add(id, c.Name)
-	if s.settings.History > 0 && !s.config.keepsWholeHistory {
+	if s.settings.History > 0 && !s.config.Tooling.KeepsWholeHistory {
 		s.owners.trim(int(s.settings.History))
 	}
 	c.LastTxn, c.LastNode = id, t.Node()
@@ -401,7 +401,7 @@ func handleSetTransaction(s *Sessions, call *callState, st lang.SetTransaction) 
 	case st.Isolation != "":
 		if err = t.SetIsolation(settings.EngineIsolation(st.Isolation)); err == nil {
 			c.conn.Txn.Options.Isolation = settings.EngineIsolation(st.Isolation)
-			call.Tell(txnname.Sprintf(&call.Result, "%s has isolation level %s", c.TxnID(), st.Isolation))
+			call.Tell(call.Result.Mentions.Sprintf("%s has isolation level %s", c.TxnID(), st.Isolation))
 			if o := &c.conn.Txn.Options; o.Locking && o.AsOf == 0 {
 				call.Tell("mode locking reads the latest values, not a snapshot")
 			}
@@ -410,7 +410,7 @@ func handleSetTransaction(s *Sessions, call *callState, st lang.SetTransaction) 
 	if err == nil && st.ReadOnly {
 		if err = t.SetReadOnly(); err == nil {
 			c.conn.Txn.Options.ReadOnly = true
-			call.Tell(txnname.Sprintf(&call.Result, "%s is read-only", c.TxnID()))
+			call.Tell(call.Result.Mentions.Sprintf("%s is read-only", c.TxnID()))
 		}
 	}
 	c.conn.SetFailed(c.Txn.State() == view.TxnFailed)
@@ -418,7 +418,7 @@ func handleSetTransaction(s *Sessions, call *callState, st lang.SetTransaction) 
 		return errs.From(err)
 	}
 	if c.conn.Txn.Options.ReadOnly && !st.ReadOnly {
-		call.Note(txnname.Sprintf(&call.Result, "%s stays read-only: only a new transaction can be READ WRITE", c.TxnID()))
+		call.Note(call.Result.Mentions.Sprintf("%s stays read-only: only a new transaction can be READ WRITE", c.TxnID()))
 	}
 	return nil
 }

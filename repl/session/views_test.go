@@ -71,7 +71,7 @@ func TestFieldsOfResults(t *testing.T) {
 			func(r Result) any { return len(r.Anomalies[0].Txns) }, 2},
 		{"STATUS has each heuristic decision", "BEGIN; MSET k 1 z 1; PREPARE p; RESOLVE T1 ABORT ON n2; RESOLVE T1 COMMIT ON n3; STATUS T1",
 			func(r Result) any { return r.HeuristicOutcomes }, "[aborted committed]"},
-		{"an ambiguous name that runs is reported", "REPLICAS r1", func(r Result) any { return r.Ambiguity != "" }, true},
+		{"an ambiguous name that runs is reported", "REPLICAS r1", func(r Result) any { return len(r.Warnings) == 1 }, true},
 		{"NUMERIC is a decimal", "SELECT 1.5::numeric", func(r Result) any { return r.Rows.Columns[0].Kind }, result.Decimal},
 		{"an IMPORT has its rows", "IMPORT f.csv", isImported, true},
 		{"an IMPORT whose COMMIT fails has its rows", "VOTE n1 NO; IMPORT f.csv", isImported, true},

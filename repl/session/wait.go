@@ -176,7 +176,7 @@ func (s *Sessions) cancel(call *callState, w *wait, st lang.Rollback) *Error {
 	if committed := takePartialCommit(s, w); committed != "" {
 		r := &call.Result
 		r.Outcome, r.Phases, r.Participants = stmt.RolledBack, w.result.Phases, w.result.Participants
-		r.Told = []string{txnname.Sprintf(r, "%s had already committed on %s", txnname.ID(r.Txn), committed)}
+		r.Told = []string{r.Mentions.Sprintf("%s had already committed on %s", txnname.ID(r.Txn), committed)}
 		return nil
 	}
 	err := errorFor(s, &call.Result, cancelErr)

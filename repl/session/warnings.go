@@ -195,22 +195,15 @@ func (c *client) warnOfRestart(r *Result) {
 	}
 }
 
-// WithWarningHandler returns a configuration for a tool that runs a script without printing its results.
-// ReportWarnings passes each line of a warning to handle, which may be nil.
-func (config Config) WithWarningHandler(handle func(line string)) Config {
-	config.handleWarning = handle
-	return config
-}
-
 // ReportWarnings passes the warnings of r, a result of s, to the handler of config, if there is one. It leaves out
 // those of the course's lessons, which the user cannot act on.
 func (t Tooling) ReportWarnings(config Config, r *Result) {
-	if config.handleWarning == nil || len(r.Warnings) == 0 || t.sessions.config.isOwnLesson(r.File) {
+	if config.Tooling.HandleWarning == nil || len(r.Warnings) == 0 || t.sessions.config.isOwnLesson(r.File) {
 		return
 	}
 	for _, w := range r.Warnings {
 		for _, line := range warning.Lines(w, r.File, r.Line) {
-			config.handleWarning(line)
+			config.Tooling.HandleWarning(line)
 		}
 	}
 }

@@ -15,7 +15,6 @@ import (
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/inspect"
-	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -70,7 +69,7 @@ func explainID(s *Sessions, r *Result, id lang.TxnID) *Error {
 	if explainTxn(s, &other, uint64(id)) == nil {
 		r.Subject = other.Subject
 		r.Text += "\nAnother transaction has the ID " + other.Subject + ". " + other.Text
-		linear.Add(r, linear.Of(&other)...)
+		r.Alternatives = append(r.Alternatives, other.Alternatives...)
 	}
 	return nil
 }
@@ -114,10 +113,11 @@ func explainIdleTxn(s *Sessions, r *Result, txn uint64) {
 	c := s.clients.find(s.Owner(txn))
 	isOpen := c != nil && c.Txn != nil && c.Txn.ID() == txn
 	if isOpen && c.survived.txn != r.Subject && !c.conn.HasFailed() {
-		world.MarkWithoutError(txn)
+		world.TxnWithoutError = txn
 	}
 	if c != nil && c.last != nil && c.last.Error != nil && c.last.Txn == r.Subject {
-		world.SetNeedOfError(txn, repair.Of(c.last.Error).Need)
+		world.TxnWithError = txn
+		world.NeedOfError = repair.Of(c.last.Error).Need
 	}
 	setExplanation(r, world.ExplainTransaction(txn))
 	if c == nil || c.survived.txn != r.Subject {
@@ -143,7 +143,7 @@ func explainIdleTxn(s *Sessions, r *Result, txn uint64) {
 
 func setExplanation(r *Result, e diagnosis.Explanation) {
 	r.Text = e.Text
-	linear.Add(r, linear.Of(&e)...)
+	r.Alternatives = append(r.Alternatives, e.Alternatives...)
 	r.Account = nil
 	if e.Summary != "" {
 		r.Account = &result.Account{Summary: e.Summary, Steps: e.Steps, Rule: e.Rule}
@@ -209,15 +209,13 @@ func (s *Sessions) explainer() *diagnosis.World {
 		Cluster: s.cluster, Owner: s.Owner, Names: s.txnName, Vanished: s.leases.expiries(),
 		Inquiry: now.Inquiry, LockLease: now.LockLease, VoteTimeout: now.VoteTimeout,
 	}
-	isPostgres := map[string]bool{}
 	for _, c := range s.clients.all {
 		world.Clients = append(world.Clients, c.explainView())
-		isPostgres[c.Name] = s.isPostgres()
 	}
-	world.SetRuleSettings(s.settings.Engine().Deadlock, now.MaxOffset, isPostgres)
-	if s.isPlayingBack != nil && s.isPlayingBack() {
-		world.MarkPlaybackPaused()
-	}
+	world.Deadlock = s.settings.Engine().Deadlock
+	world.MaxOffset = now.MaxOffset
+	world.IsPostgres = s.isPostgres()
+	world.IsPlaybackPaused = s.isPlayingBack != nil && s.isPlayingBack()
 	return &world
 }
 

@@ -82,7 +82,7 @@ func (x *explainer) end() {
 		x.render()
 	}
 	*x.exec.Answer, x.exec.step = Answer{Text: strings.TrimRight(x.text.String(), "\n"), Tag: "EXPLAIN"}, nil
-	linear.Add(x.exec.Answer, x.tree)
+	x.exec.Answer.Alternatives = append(x.exec.Answer.Alternatives, x.tree)
 	if x.exec.Call != nil {
 		x.exec.Columns = PlanColumns
 		for line := range strings.SplitSeq(x.exec.Text, "\n") {

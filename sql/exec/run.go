@@ -122,12 +122,9 @@ type Answer struct {
 
 	numUpdated int // the rows of Count that ON CONFLICT DO UPDATE has updated
 
-	//lint:ignore U1000 Package linear reaches it through the interface Holder.
-	alternatives
+	// Alternatives holds the words for the tree in the text of EXPLAIN.
+	Alternatives []linear.Alternative
 }
-
-// alternatives holds the words for the tree in the text of EXPLAIN.
-type alternatives = linear.Attachment
 
 // VerbOf is a.Verb for people: it says so if an INSERT has updated rows.
 func VerbOf(a *Answer) string {

@@ -10,7 +10,6 @@ import (
 	"conclave/internal/lab/wire"
 	"conclave/repl/diagram"
 	"conclave/util/text/kvtext"
-	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -283,5 +282,5 @@ func (d *drawing) sentences() []string {
 		}
 	}
 	// The first line is the title, which names only one transaction.
-	return strings.Split(strings.TrimSpace(linear.OfDiagram(worded)), "\n")[1:]
+	return strings.Split(strings.TrimSpace(worded.Sentences()), "\n")[1:]
 }

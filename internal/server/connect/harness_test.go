@@ -211,7 +211,7 @@ func pipeWithOptions(t *testing.T, conn remote.Conn, input string, o *repl.Optio
 	o.Stdin, o.Stdout, o.Stderr = open("in", input), open("out", ""), open("err", "")
 	defer o.Stdin.Close()
 	if conn != nil {
-		remote.Attach(o, conn)
+		o.Remote = conn
 	}
 	code = repl.Run(o)
 	return contents(o.Stdout), contents(o.Stderr), code

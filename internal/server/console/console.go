@@ -67,7 +67,8 @@ func (l *language) Start() (database.Console, error) {
 		return text, err
 	}
 	var err error
-	if c.sessions, err = config.NewProvisional(); err != nil {
+	config.Tooling.IsProvisional = true
+	if c.sessions, err = session.New(config); err != nil {
 		return nil, err
 	}
 	c.sessions.Tooling().SetExactReplay(true)

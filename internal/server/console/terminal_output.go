@@ -16,7 +16,6 @@ import (
 	"conclave/sql/sqlerr"
 	"conclave/util/draw/palette"
 	"conclave/util/text/ascii"
-	"conclave/util/text/linear"
 )
 
 // maxWidth bounds the padding that a client can ask for.
@@ -41,7 +40,7 @@ func (o *terminalOutput) prepare(request *remote.Request) {
 		return
 	}
 	o.display = d
-	linear.SetMode(&o.printer, d.IsLinear)
+	o.printer.IsLinear = d.IsLinear
 	ascii.SetMode(&o.printer, d.IsASCII)
 	o.printer.Width = nil
 	if d.Width > 0 {

@@ -66,7 +66,7 @@ func (p *Prompt) BeginPaste(lines []string) *Refusal {
 	trial := p.clone()
 	trial.paste = paste
 	entries := trial.tryPaste(lines)
-	paste.isTranscript = trial.reader.parser.StatusOf().InTranscript
+	paste.isTranscript = trial.reader.parser.Status().InTranscript
 	if refusal := p.refusalOf(entries, lines); refusal != nil && !paste.isTranscript {
 		return refusal
 	}
@@ -79,7 +79,7 @@ func (p *Prompt) tryPaste(lines []string) (entries []Entry) {
 	// If the open entry ends before the paste, its errors are not those of the paste.
 	p.endWith(p.reader.parser.EndBefore(lines[0]))
 	for _, line := range lines {
-		isInText := p.reader.parser.StatusOf().InText
+		isInText := p.reader.parser.Status().InText
 		entries = append(entries, p.Add(line)...)
 		if p.IsOpen() && !isInText && isFence(line) {
 			entries = append(entries, p.rejectFence())

@@ -47,7 +47,7 @@ func NewPrompt() *Prompt {
 // Add takes the next line, and returns the entries that it completes.
 func (p *Prompt) Add(line string) (entries []Entry) {
 	isPasted := p.paste.advance(line)
-	p.reader.parser.SetInPaste(isPasted && !p.paste.isTranscript)
+	p.reader.parser.IsInPaste = isPasted && !p.paste.isTranscript
 	if isPasted && isFence(line) {
 		entries = p.endWith(p.reader.parser.EndBefore(line))
 		if !p.IsOpen() {
@@ -59,7 +59,7 @@ func (p *Prompt) Add(line string) (entries []Entry) {
 	if isResumed {
 		return entries
 	}
-	if !isPasted && p.reader.parser.StatusOf().HasUsage {
+	if !isPasted && p.reader.parser.Status().HasUsage {
 		p.beforeUsage = p.clone()
 	}
 	return append(entries, p.endWith(p.reader.parser.EndUnlessContinued(p.paste.next()))...)
@@ -120,7 +120,7 @@ func (p *Prompt) read(line string) (entries []Entry) {
 	if !p.IsOpen() {
 		return append(entries, p.takeEntry())
 	}
-	if p.reader.parser.StatusOf().InString {
+	if p.reader.parser.Status().InString {
 		p.entry.HasMultiLineString = true
 	}
 	return entries

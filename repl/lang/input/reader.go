@@ -99,7 +99,7 @@ func (r *Reader) unitOf(stmts []lang.Statement) Unit {
 	for i := range stmts {
 		stmts[i].Pos.Line += r.numSkipped
 	}
-	bodyEnd := r.parser.StatusOf().BodyEnd
+	bodyEnd := r.parser.Status().BodyEnd
 	if bodyEnd >= unit.First && !r.countsWithinUnit {
 		unit.BodyEnd = bodyEnd
 	}

@@ -146,18 +146,3 @@ type Loss struct {
 	// HasGivenUp means that the terminal has hung up on a silent server, which may not know that yet.
 	HasGivenUp bool
 }
-
-// Attachment lets repl.Options, which embeds it, carry a Conn. It has no exported field or method, so it
-// adds nothing to the API of that type.
-type Attachment struct{ conn Conn }
-
-func (a *Attachment) attachment() *Attachment { return a }
-
-// Carrier is a type that embeds an Attachment.
-type Carrier interface{ attachment() *Attachment }
-
-// Attach makes repl.Run run its statements on conn.
-func Attach(options Carrier, conn Conn) { options.attachment().conn = conn }
-
-// ConnOf returns the attached connection, or nil.
-func ConnOf(a Attachment) Conn { return a.conn }

@@ -30,7 +30,7 @@ func (d *Driver) namedMessage(f *session.Failure) string {
 	for _, r := range slices.Backward(d.recentResults) {
 		isOnLine := r.File == f.File && r.Line == f.Line
 		if isOnLine && r.Error != nil && !isA[lang.Expect](r.Stmt) {
-			return txnname.Rename(d.namer(), r.Error, f.Message)
+			return r.Error.Mentions.Rename(d.namer(), f.Message)
 		}
 	}
 	return f.Message

@@ -10,7 +10,6 @@ import (
 	"conclave/tui/internal/focus"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/keyfit"
-	"conclave/util/text/linear"
 )
 
 // findFocus computes the focus of the latest step. chooseCaption must have run.
@@ -181,7 +180,7 @@ func (b *sceneBuilder) focusOnLastCommit() {
 func (b *sceneBuilder) addPictureResults(step *scene.Step) {
 	facts := &step.Facts
 	for _, r := range lastN(b.driver.recentResults, b.driver.numStepResults) {
-		if linear.Of(r) != nil {
+		if r.Alternatives != nil {
 			facts.PictureResults = append(facts.PictureResults, r)
 		}
 	}

@@ -14,7 +14,7 @@ const fastClock = "CLUSTER REPLICAS 3; SET sync 50ms; CLOCK n1 RATE 1000%; KILL 
 	"PUT mia 1 => ERROR UNAVAILABLE"
 
 func newImpatientDriver(t *testing.T) *Driver {
-	config := session.Config{}.WithTuning(tooling.Tuning{StallEvents: 5000})
+	config := session.Config{Tooling: session.ToolingConfig{Tuning: tooling.Tuning{StallEvents: 5000}}}
 	s, err := session.New(config)
 	if err != nil {
 		t.Fatal(err)

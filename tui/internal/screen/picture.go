@@ -13,7 +13,6 @@ import (
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
 	"conclave/util/draw/timeline"
-	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -190,7 +189,7 @@ func ResultLines(r *result.Result, width int) []string {
 // LinearLines is like ResultLines, but has sentences in place of pictures and tables, for a screen reader.
 func LinearLines(r *result.Result, width int) []string {
 	printer := &repl.Text{Width: func() int { return width }}
-	linear.SetMode(printer, true)
+	printer.IsLinear = true
 	return printedLines(printer, r)
 }
 

@@ -57,7 +57,7 @@ func cellsOf(t *result.Table) (rows [][]string, hasLongData bool) {
 	rows = append(rows, heading)
 	for _, row := range t.Rows {
 		texts := make([]string, len(t.Columns))
-		record := result.RecordOf(t, row)
+		record := t.RecordOf(row)
 		for c, cell := range row {
 			text := result.CellText(t, row, c)
 			texts[c] = kvtext.Requote(text)

@@ -294,7 +294,7 @@ func (a *Admin) inDoubt(r *result.Result) (list []string) {
 		}
 	}
 	for _, txn := range txns {
-		list = append(list, txnname.Sprintf(r, "%s on %s", txnname.IDOf(txn), phrase.And(nodes[txn])))
+		list = append(list, r.Mentions.Sprintf("%s on %s", txnname.IDOf(txn), phrase.And(nodes[txn])))
 	}
 	return list
 }

@@ -176,7 +176,7 @@ func (a *Admin) whyNotAsked(node string, r *result.Result) string {
 				r.Participants[i].Node)
 		}
 	}
-	return txnname.Sprintf(r, "%s wrote nothing there", txnname.ID(r.Txn))
+	return r.Mentions.Sprintf("%s wrote nothing there", txnname.ID(r.Txn))
 }
 
 // ExplainCommit adds to the result of a COMMIT why it has missed a fault or a breakpoint that the user has

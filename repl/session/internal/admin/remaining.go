@@ -33,7 +33,7 @@ func (a *Admin) RemainingWrites(r *result.Result, mayPredateRun bool) string {
 		}
 	}
 	if committed != nil {
-		return txnname.Sprintf(r, "RESOLVE had committed %s on %s, so any writes there remain",
+		return r.Mentions.Sprintf("RESOLVE had committed %s on %s, so any writes there remain",
 			txnname.ID(r.Txn), phrase.And(committed))
 	}
 	for _, record := range status.Records {
@@ -44,6 +44,6 @@ func (a *Admin) RemainingWrites(r *result.Result, mayPredateRun bool) string {
 	if committed == nil {
 		return ""
 	}
-	return txnname.Sprintf(r, "%s had committed on %s, so any writes there remain",
+	return r.Mentions.Sprintf("%s had committed on %s, so any writes there remain",
 		txnname.ID(r.Txn), phrase.And(slices.Compact(committed)))
 }

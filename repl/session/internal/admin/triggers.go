@@ -80,7 +80,7 @@ func describeBreakpoint(r *result.Result, at engine.BreakpointView) string {
 	if at.Txn == 0 {
 		return at.Point + " on " + at.Node
 	}
-	return txnname.Sprintf(r, "%s of %s on %s", at.Point, txnname.IDOf(at.Txn), at.Node)
+	return r.Mentions.Sprintf("%s of %s on %s", at.Point, txnname.IDOf(at.Txn), at.Node)
 }
 
 // Miss is a crash point that has not fired.

@@ -19,7 +19,7 @@ import (
 // New returns an error with a code and a formatted message. A transaction is passed as a txnname.ID.
 func New(code, format string, args ...any) *result.Error {
 	e := &result.Error{Code: code}
-	e.Message = txnname.Sprintf(e, format, args...)
+	e.Message = e.Mentions.Sprintf(format, args...)
 	return e
 }
 
@@ -46,9 +46,9 @@ func From(err error) *result.Error {
 			Other: engineErr.Other, State: sqlerr.DiskState(engineErr)}
 		e.Advice = repair.Inherit(e, engineErr)
 		if BrokeInvariant(engineErr) { // the engine keeps no source of this message
-			txnname.Sprintf(e, "%s has committed anyway.", txnname.IDOf(engineErr.Txn))
+			e.Mentions.Sprintf("%s has committed anyway.", txnname.IDOf(engineErr.Txn))
 		} else {
-			txnname.Mention(e, engineSymptom{engineErr})
+			e.Mentions.Add(engineSymptom{engineErr})
 		}
 		return e
 	}

@@ -12,7 +12,6 @@ import (
 	"conclave/repl/diagnosis"
 	"conclave/repl/lang"
 	"conclave/repl/result"
-	"conclave/repl/result/walrows"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
@@ -126,7 +125,7 @@ func (in *Inspector) Wal(call *stmt.Call, st lang.Wal) *result.Error {
 			stmt.OrAbsent(phrase.Txn(v.Txn)), v.Synced, v.Forced, stmt.OrAbsent(v.Detail))
 	}
 	markUncommitted(t, uncommitted)
-	walrows.Attach(t, views)
+	t.SetRecords(views)
 	call.Note(unappliedNotes(views)...)
 	if len(views) > 0 {
 		call.Note(noteOnSites(in.Cluster))

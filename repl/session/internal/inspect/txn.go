@@ -150,7 +150,7 @@ func (in *Inspector) Diagram(x *stmt.Call, st lang.Diagram) *result.Error {
 	trace := in.Cluster.Trace(0)
 	d := diagram.OfNamed(trace, in.Cluster.NodeNames(), id, in.TxnNames.Short)
 	if st.File == "" {
-		x.Draw(d.Text(80), linear.Apply(linear.OfDiagram(d), sequence.Alternatives(trace, id, in.TxnNames.Short)))
+		x.Draw(d.Text(80), linear.Apply(d.Sentences(), sequence.Alternatives(trace, id, in.TxnNames.Short)))
 		return nil
 	}
 	format := strings.TrimPrefix(strings.ToLower(filepath.Ext(st.File)), ".")

@@ -29,7 +29,7 @@ type user struct {
 
 // newUser returns a user whose waits let stallEvents pass without progress. 0 means the real limit.
 func newUser(t *testing.T, stallEvents uint64) *user {
-	config := session.Config{}.WithTuning(tooling.Tuning{StallEvents: stallEvents})
+	config := session.Config{Tooling: session.ToolingConfig{Tuning: tooling.Tuning{StallEvents: stallEvents}}}
 	sessions, err := session.New(config)
 	if err != nil {
 		t.Fatal(err)
