@@ -352,6 +352,7 @@ func (t *Txn) SettledAt() (seq uint64) {
 	return seq
 }
 
+// HasHeuristic reports whether a participant has made a heuristic decision.
 func (t *Txn) HasHeuristic() bool {
 	return slices.ContainsFunc(t.Participants, func(p *Participant) bool { return p.Heuristic != nil })
 }

@@ -27,8 +27,10 @@ type Fault struct {
 	losesTxn      bool      // the node was the coordinator, and had not finished
 }
 
+// FaultKind is the kind of a Fault.
 type FaultKind uint8
 
+// The kinds of fault.
 const (
 	FaultCrash FaultKind = iota
 	FaultPartition

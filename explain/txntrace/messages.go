@@ -103,6 +103,7 @@ func (m *Message) ExpectsReply() bool {
 		m.Is(view.MsgGetTimestamp, view.MsgWithdraw, view.MsgPrecommit, view.MsgDecide, view.MsgCommit)
 }
 
+// IsRepeatedRequest reports whether the message is a request that has been sent before.
 func (m *Message) IsRepeatedRequest() bool { return m.Previous != nil && m.ExpectsReply() }
 
 // IsOfStatement reports whether the message is the request of a statement other than COMMIT.

@@ -44,8 +44,10 @@ type logAppend struct {
 	restart    *engine.TraceView // the next START record of its node, or nil
 }
 
+// IsEntry reports whether the record is an entry of a Raft log.
 func (r *Record) IsEntry() bool { return r.Payload.Index != 0 }
 
+// IsPending reports whether the record is neither durable nor lost yet.
 func (r *Record) IsPending() bool { return !r.IsDurable && !r.IsLost }
 
 // IsCommit reports whether the record commits the transaction, on one participant or on all.
@@ -53,6 +55,7 @@ func (r *Record) IsCommit() bool {
 	return r.RecordType() == view.RecordCommit || r.RecordType() == view.RecordCommitted
 }
 
+// IsOutcome reports whether the record commits or aborts the transaction.
 func (r *Record) IsOutcome() bool { return r.IsCommit() || r.RecordType() == view.RecordAborted }
 
 // HasWrites reports whether the record of a one-phase commit has writes.

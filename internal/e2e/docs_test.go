@@ -263,11 +263,12 @@ func TestPageReferences(t *testing.T) {
 		t.Errorf("%d links, %d files", links, files)
 	}
 	for parent, path := range map[string]string{
-		"repl":              "repl/README.md",
-		"engine/internal":   "engine/README.md",
-		"internal":          "internal/README.md",
-		"explain":           "internal/README.md",
-		"internal/schedule": "internal/README.md",
+		"repl":            "repl/README.md",
+		"engine/internal": "engine/README.md",
+		"internal":        "internal/README.md",
+		"explain":         "explain/README.md",
+		"sql":             "sql/README.md",
+		"util":            "util/README.md",
 	} {
 		entries, _ := os.ReadDir(parent)
 		doc, _ := os.ReadFile(path)

@@ -129,7 +129,7 @@ func testScript(t *testing.T, file string, everyMode bool) {
 	}
 }
 
-// checkEnd applies clustertest.CheckEnd to the cluster that a script leaves. repl.Run does not return its
+// checkEnd applies enginetest.CheckEnd to the cluster that a script leaves. repl.Run does not return its
 // cluster, so the script runs again, without output, EXPLORE or files that it writes.
 func checkEnd(t *testing.T, file string) {
 	t.Helper()

@@ -188,6 +188,7 @@ type Error struct {
 	wire          Wire
 }
 
+// Error returns the code, what is wrong, and how to fix it.
 func (e *Error) Error() string { return strings.TrimSpace(e.Code + ": " + e.What + " " + e.Fix) }
 
 // New returns an error with the given SQLSTATE.

@@ -22,6 +22,7 @@ type Panic struct {
 	Stack []byte
 }
 
+// Error returns the value of the panic, and its stack.
 func (p *Panic) Error() string { return fmt.Sprintf("panic: %v\n\n%s", p.Value, p.Stack) }
 
 // Capture returns the Panic for a result of recover. The deferred function must call it.
