@@ -52,7 +52,7 @@ func TestEachSymbolInTheSourceHasACharacter(t *testing.T) {
 			switch {
 			case err != nil:
 				return err
-			case d.Name() == "testdata":
+			case d.Name() == "testdata", d.Name() == "pasted":
 				return fs.SkipDir
 			case strings.HasSuffix(path, "_test.go"), d.Name() == "mermaid.go", d.Name() == "shapes.go":
 				return nil
