@@ -13,7 +13,7 @@ func TestNarrationHasTheDefaultForeground(t *testing.T) {
 	for _, term := range []string{"xterm", "xterm-256color"} {
 		var text Text
 		environment := map[string]string{"TERM": term}
-		palette.Attach(&text.Style, palette.For(func(name string) (string, bool) { return environment[name], true }))
+		text.Style.Palette = palette.For(func(name string) (string, bool) { return environment[name], true })
 		got := string(text.Append(nil, &session.Result{Stmt: lang.Say{Text: "Bob pays."}, Status: session.OK}))
 		if want := "  \x1b[1mBob pays.\x1b[0m\n"; got != want {
 			t.Errorf("%s: got %q, want %q", term, got, want)

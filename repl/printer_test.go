@@ -21,7 +21,7 @@ import (
 )
 
 var sixteenColours = func() (style Style) {
-	palette.Attach(&style, palette.For(func(string) (string, bool) { return "", false }))
+	style.Palette = palette.For(func(string) (string, bool) { return "", false })
 	return style
 }()
 

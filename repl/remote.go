@@ -282,7 +282,7 @@ func (r *remoteRunner) noteSilence() {
 }
 
 func (r *remoteRunner) display() remote.Display {
-	d := remote.Display{HasColour: r.text.Style.hasColour(), IsLinear: r.text.IsLinear, IsASCII: r.text.isASCII()}
+	d := remote.Display{HasColour: r.text.Style.hasColour(), IsLinear: r.text.IsLinear, IsASCII: r.text.IsASCII}
 	d.Term, _ = r.opts.LookupEnv("TERM")
 	d.ColorTerm, _ = r.opts.LookupEnv("COLORTERM")
 	if r.text.Width != nil {

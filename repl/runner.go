@@ -85,9 +85,9 @@ func newRunner(o *Options) *runner {
 	r.text = &Text{}
 	r.text.IsLinear = linear.IsRequested(o.LookupEnv)
 	isASCII, _ := ascii.Setting(o.LookupEnv)
-	ascii.SetMode(r.text, isASCII)
+	r.text.IsASCII = isASCII
 	if tty.UsesColour(string(o.Colour), r.out.isTerminal, o.LookupEnv) {
-		palette.Attach(&r.text.Style, palette.For(o.LookupEnv))
+		r.text.Style.Palette = palette.For(o.LookupEnv)
 	}
 	if r.out.isTerminal {
 		r.text.Width = func() int {

@@ -31,7 +31,8 @@ type Text struct {
 	Timing bool       // set by TIMING ON
 	tight  bool       // separate table columns by one space instead of two
 
-	symbolMode
+	// IsASCII prints pictures with ASCII characters.
+	IsASCII bool
 	// IsLinear prints pictures and tables as sentences, for screen readers.
 	IsLinear bool
 	// captionHeading is the caption that may head a table of captions. It is kept only in linear mode.
@@ -55,7 +56,7 @@ func (t *Text) Append(dst []byte, r *session.Result) []byte {
 	if t.IsLinear {
 		r = withoutPictures(r)
 	}
-	if t.isASCII() {
+	if t.IsASCII {
 		r = withASCIISymbols(r)
 	}
 	if hasWarningsFirst(r) {

@@ -8,11 +8,6 @@ import (
 	"conclave/util/text/ascii"
 )
 
-// symbolMode says whether pictures are printed with ASCII characters.
-type symbolMode = ascii.Mode
-
-func (t *Text) isASCII() bool { return ascii.IsOn(t.symbolMode) }
-
 // withASCIISymbols returns r with ASCII characters in its pictures, and in those texts that have no stored value.
 func withASCIISymbols(r *session.Result) *session.Result {
 	replaced := *r

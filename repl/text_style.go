@@ -4,12 +4,11 @@ import "conclave/util/draw/palette"
 
 // Style decides whether text is styled. The zero Style prints plain text, so no meaning may depend
 // on colour alone.
-type Style struct{ colours }
+type Style struct {
+	Palette *palette.Palette // nil for plain text
+}
 
-// colours holds the palette, if there is one.
-type colours = palette.Attachment
-
-func (st Style) hasColour() bool { return palette.Of(st.colours) != nil }
+func (st Style) hasColour() bool { return st.Palette != nil }
 
 // textStyle selects a style of the palette.
 type textStyle int
@@ -41,7 +40,7 @@ func (st Style) paint(dst []byte, style textStyle, s string) []byte {
 
 // painted returns s, which must be a single line, in the given style.
 func (st Style) painted(style textStyle, s string) string {
-	p := palette.Of(st.colours)
+	p := st.Palette
 	if p == nil || s == "" {
 		return s
 	}

@@ -41,7 +41,6 @@ one, only admin may write or lock keys, unless it has --allow-key-writes.
 --as grants nothing: to be admin, run conclave connect admin@HOST:PORT. That
 user's KILL ann ends the terminal ann.
 Exit code: 0 ok, 1 failure or lost connection, 2 cannot connect, 130 Ctrl-C`,
-		YieldsToFile: true,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) {
 			f.StringVar(&name, "as", "", "the `NAME` by which the dashboard and WHY call this terminal")
 		},

@@ -57,9 +57,8 @@ stages, up to the first that fails, and draws the shortest failing run.
 		Tail: `The exit code is 1 if a stage fails, and 2 if the program cannot be run. With
 --class, it is 1 only if a grade could not be entered in the roster.
 The program runs with your rights: check the code of others in a container.`,
-		YieldsToFile: true,
-		Flags:        func(_ *repl.Options, f *flag.FlagSet) { opts.declare(f) },
-		Run:          opts.run,
+		Flags: func(_ *repl.Options, f *flag.FlagSet) { opts.declare(f) },
+		Run:   opts.run,
 	}
 }
 

@@ -29,8 +29,7 @@ A suite is a TOML file whose keys are the flags below, with a table [commands]
 of names and shell commands. Each pair of the named commands is raced.`,
 		Tail: `The exit code is 1 for a race, fault or invariant, and 2 if there is no verdict.
 The warnings are error, conflict, partial, answer, overwrite, queue and order.`,
-		YieldsToFile: true,
-		Flags:        func(_ *repl.Options, f *flag.FlagSet) { declareFlags(opts, f) },
+		Flags: func(_ *repl.Options, f *flag.FlagSet) { declareFlags(opts, f) },
 		Run: func(o *repl.Options, args []string) int {
 			opts.Commands = args
 			if err := opts.Prepare(); err != nil {

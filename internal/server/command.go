@@ -33,10 +33,9 @@ From a PostgreSQL client, a write such as PUT commits by itself, even after
 BEGIN. For transactions on keys, use conclave connect.`,
 		Tail: `An address other than loopback needs CONCLAVE_PASSWORD. Statements that affect
 other users then need the user admin, with CONCLAVE_ADMIN_PASSWORD.`,
-		Cluster:      true,
-		Data:         true,
-		YieldsToFile: true,
-		Flags:        func(_ *repl.Options, f *flag.FlagSet) { defineFlags(opts, f) },
+		Cluster: true,
+		Data:    true,
+		Flags:   func(_ *repl.Options, f *flag.FlagSet) { defineFlags(opts, f) },
 		Run: func(o *repl.Options, args []string) int {
 			opts.Command = args
 			if len(args) > 0 && strings.Contains(args[0], "://") { // not quoted: it may have a password

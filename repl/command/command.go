@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
-	"os"
 	"runtime/debug"
 	"slices"
 	"strconv"
@@ -33,9 +32,6 @@ type Command struct {
 	Cluster bool
 	// Data adds --data, which is stored in the Options.
 	Data bool
-	// YieldsToFile makes a file with the command's name run as a script instead, unless the command
-	// line has a flag that scripts do not take. Set it on a new command, so that it hides no script.
-	YieldsToFile bool
 	// Flags declares the command's own flags, and may be nil. It may be called more than once; the
 	// last call before Run receives the Options that Run does. A flag's usage string names its
 	// value in back quotes.
@@ -80,9 +76,6 @@ func (t Table) Run(o *repl.Options, args []string) int {
 		return t.lookup("completion").complete(t, o, args[1:])
 	}
 	c, rest := t.Find(args)
-	if t.yieldsToFile(c, args, rest) {
-		c, rest = t[0], args
-	}
 	o.Commands, o.Program = t.names(), t[0].program
 	p, err := t.parse(c, o, rest)
 	switch {
@@ -97,20 +90,6 @@ func (t Table) Run(o *repl.Options, args []string) int {
 	return c.Run(o, p.args)
 }
 
-// yieldsToFile reports whether the word that selected c in args names a script instead. rest is
-// args without that word. A synonym of a command always yields to a file.
-func (t Table) yieldsToFile(c *Command, args, rest []string) bool {
-	at := 0
-	for at < len(rest) && args[at] == rest[at] {
-		at++
-	}
-	if at == len(args) { // the root command
-		return false
-	}
-	mayYield := c.YieldsToFile || args[at] != c.Name
-	return mayYield && t.runsFile(args[at], args) && !c.hasSubcommand(rest)
-}
-
 // aliases returns the other names of the command.
 func (c *Command) aliases() []string {
 	for _, e := range synonym.Entries(synonym.Command) {
@@ -119,26 +98,6 @@ func (c *Command) aliases() []string {
 		}
 	}
 	return nil
-}
-
-// runsFile reports whether name is a file, and args are a valid command line for running it.
-func (t Table) runsFile(name string, args []string) bool {
-	if info, err := os.Stat(name); err != nil || info.IsDir() {
-		return false
-	}
-	p, err := t.parse(t[0], &repl.Options{}, args)
-	return err == nil && !p.help
-}
-
-// hasSubcommand reports whether args begin with a word that follows the command's name in a
-// synopsis, and that names no file. Then `conclave lab 2pc -- ./lab` does not run lab as a script.
-func (c *Command) hasSubcommand(args []string) bool {
-	if len(args) == 0 {
-		return false
-	}
-	_, err := os.Stat(args[0])
-	isSynopsis := func(usage string) bool { return strings.HasPrefix(usage, c.Name+" "+args[0]+" ") }
-	return err != nil && slices.ContainsFunc(c.Usage, isSynopsis)
 }
 
 // tuneGC makes garbage collection half as frequent unless GOGC is set. This trades memory for

@@ -156,7 +156,7 @@ func printResult(o *repl.Options, r *session.Result) int {
 	text := new(repl.Text)
 	text.IsLinear = linear.IsRequested(o.LookupEnv)
 	isASCII, _ := ascii.Setting(o.LookupEnv)
-	ascii.SetMode(text, isASCII)
+	text.IsASCII = isASCII
 	var printer repl.Printer = text
 	if o.JSON {
 		printer = repl.JSON{}

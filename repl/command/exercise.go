@@ -38,7 +38,7 @@ Without a flag, prints the task as comments, to write the answer in an editor:
 
   conclave exercise write-skew > write-skew.kv
   conclave grade --rubric write-skew write-skew.kv`,
-		Cluster: true, YieldsToFile: true,
+		Cluster: true,
 		Flags: func(o *repl.Options, f *flag.FlagSet) {
 			f.BoolVar(&e.start, "start", false, "run the set-up, and open the prompt")
 			f.BoolVar(&e.rubric, "rubric", false, "print the rubric, to adapt it")

@@ -52,7 +52,7 @@ RESET, CLUSTER, BACK, LESSON or SET history. Past a limit it scores 0.
 list, and backs it up. --verify expects all points only in DIR/right.`,
 		Tail: `Exit code: 0 all were graded, whatever the scores; 1 some could not be read or
 entered, or --verify has failed; 2 bad rubric, roster or usage.`,
-		Cluster: true, YieldsToFile: true,
+		Cluster: true,
 		Flags: func(o *repl.Options, f *flag.FlagSet) {
 			g.timeout, g.memory = grade.DefaultTimeout, grade.DefaultMemory
 			f.StringVar(&g.rubric, "rubric", "", "`RUBRIC` is a file, or the name of an exercise")
@@ -203,8 +203,7 @@ func (g *gradeFlags) grade(o *repl.Options, rubric *grade.Rubric, submissions []
 	grader := grade.Grader{
 		Rubric: rubric, Cluster: o.Config(), Timeout: g.timeout, Memory: g.memory, Events: g.events,
 		Files: g.files,
-		// without a flag, a file named grade would run instead
-		Args: []string{"grade", "--rubric="},
+		Args:  []string{"grade"},
 	}
 	header, done := format.Header(), 0
 	err := grader.Run(submissions, func(r grade.Result) bool {

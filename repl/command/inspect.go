@@ -31,7 +31,6 @@ together. It changes nothing. A torn tail, which a crash can leave and the next
 start truncates, is not damage.`,
 		Tail: `The exit code is 1 if a file is damaged, and 2 if the folder is in use or holds
 no cluster.`,
-		YieldsToFile: true,
 		Flags: func(o *repl.Options, f *flag.FlagSet) {
 			f.BoolVar(&o.JSON, "json", false, "print one JSON object")
 		},

@@ -18,7 +18,6 @@ type Terminal struct {
 	Complete Completer // called when Tab is pressed; may be nil
 
 	*modes
-	jobControl
 	keys   *keyboard
 	out    *os.File
 	redraw atomic.Pointer[func(resized bool)] // redraws whatever is waiting for input
@@ -38,7 +37,6 @@ func Open(in, out *os.File, lookup func(string) (string, bool)) (*Terminal, erro
 	}
 	t := &Terminal{History: &History{}, modes: modes, keys: newKeyboard(modes.input()), out: out}
 	t.editor.Terminal = t
-	t.jobControl.terminal = t
 	editorMode, _ := lookup("CONCLAVE_EDITOR_MODE")
 	t.keys.scan.vi = strings.EqualFold(editorMode, "vi")
 	t.watch(func(resized bool) {
@@ -55,15 +53,11 @@ func (t *Terminal) Close() {
 	t.set(modeOriginal)
 }
 
-// jobControl puts Suspend into the method set of a Terminal value, where it is public API. A value
-// receiver would copy the Terminal.
-type jobControl struct{ terminal *Terminal }
-
 // Suspend implements Ctrl-Z where the system has job control. It returns once the shell has resumed
 // the process.
-func (j jobControl) Suspend() {
-	j.terminal.keys.awaitReplies()
-	j.terminal.suspend()
+func (t *Terminal) Suspend() {
+	t.keys.awaitReplies()
+	t.suspend()
 }
 
 // Hold turns off echo, so that typeahead waits for ReadLine and does not mix with the output.

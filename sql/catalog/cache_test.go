@@ -110,8 +110,8 @@ func TestCacheAgreesWithStore(t *testing.T) {
 					continue
 				}
 				compare("ParseSchema", c.ParseSchema("t", s.visible), s.visible)
-				if got := CachedForClient(c, s.txn, c.Since(s.txn), "t"); got != nil {
-					compare("CachedForClient", got, s.visible)
+				if got := c.Cached(s.txn, c.Since(s.txn), "t"); got != nil {
+					compare("Cached", got, s.visible)
 					hits++
 				}
 			}
@@ -136,21 +136,19 @@ func migrate(t *testing.T, c *Catalog, outcome Outcome, descriptors ...string) {
 	c.End(&txn, outcome)
 }
 
-func TestWhoUsesTheCache(t *testing.T) {
+func TestWhenTheCacheIsUsed(t *testing.T) {
 	var c Catalog
-	expect := func(when string, wantScript, wantClient bool) {
-		script := c.Cached(new(Txn), c.clock, "t") != nil
-		client := CachedForClient(&c, new(Txn), c.clock, "t") != nil
-		if script != wantScript || client != wantClient {
-			t.Errorf("%s, cached for a script: %v, for a client: %v", when, script, client)
+	expect := func(when string, want bool) {
+		if got := c.Cached(new(Txn), c.clock, "t") != nil; got != want {
+			t.Errorf("%s, cached: %v", when, got)
 		}
 	}
 	migrate(t, &c, Committed, "", testDescriptor)
-	expect("after two changes in a transaction", false, true)
+	expect("after two changes in a transaction", true)
 	migrate(t, &c, Committed, testDescriptor)
-	expect("after one change", true, true)
+	expect("after one change", true)
 	c.Shared = true
-	expect("on a shared store", false, false)
+	expect("on a shared store", false)
 }
 
 func TestWhenRowsMayBeInvalid(t *testing.T) {

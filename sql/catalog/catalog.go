@@ -105,10 +105,6 @@ type cacheEntry struct {
 	stale     bool          // the schema key may differ from table
 	// parsed is the latest descriptor other than that of table that has been parsed, or nil.
 	parsed *schema.Table
-	// isReadByScripts is set if the latest transaction to change the schema did so more than once.
-	// Scripts then read the schema key, although table is current. That read takes a timestamp
-	// and events, on which they and saved runs depend.
-	isReadByScripts bool
 	// damaged is set once a key-value statement has overwritten or deleted the descriptor.
 	damaged bool
 	// schemaChangedAt is the clock at the last commit of the schema.
@@ -446,8 +442,7 @@ func (c *Catalog) End(t *Txn, outcome Outcome) {
 		case tableNamed:
 			c.noteOwner(a.name, *a.id)
 		case schemaWrite:
-			cached.isReadByScripts = cached.schemaChangedAt == c.clock
-			if !cached.isReadByScripts {
+			if isFirstOfTxn := cached.schemaChangedAt != c.clock; isFirstOfTxn {
 				// This outcome may arrive after that of a later schema change.
 				cached.stale = outcome == Forgotten || cached.schemaChangedAt > a.since
 			}
@@ -460,14 +455,6 @@ func (c *Catalog) End(t *Txn, outcome Outcome) {
 // Cached returns the cached schema if it is valid for a snapshot at catalog clock since. If it
 // returns nil, the transaction must read the schema key.
 func (c *Catalog) Cached(t *Txn, since uint64, name string) *schema.Table {
-	if cached := c.tables[name]; cached != nil && cached.isReadByScripts {
-		return nil
-	}
-	return CachedForClient(c, t, since, name)
-}
-
-// CachedForClient is Catalog.Cached for a client of the server.
-func CachedForClient(c *Catalog, t *Txn, since uint64, name string) *schema.Table {
 	cached := c.tables[name]
 	if cached == nil || c.Shared || cached.stale {
 		return nil

@@ -33,7 +33,7 @@ func (c *Catalog) State(t *Txn) string {
 	fmt.Fprintln(&b, skipped)
 	for _, name := range slices.Sorted(maps.Keys(c.tables)) {
 		e := c.tables[name]
-		fmt.Fprintln(&b, name, e.table != nil, e.stale || e.isReadByScripts, e.damaged, e.renamedTo)
+		fmt.Fprintln(&b, name, e.table != nil, e.stale, e.damaged, e.renamedTo)
 		fmt.Fprintln(&b, e.owner.firstName, e.formerOwnerDroppedAt > t.beganAt)
 		fmt.Fprintln(&b, e.schemaChangedAt > t.beganAt, c.recentChanges(name, t.beganAt))
 	}

@@ -21,7 +21,6 @@ func TestStateCoversEveryField(t *testing.T) {
 		"replaced":              func() { c.replaced = []replacement{{keys: []string{"k"}}} },
 		"renamedTo":             func() { c.NoteRename("t", "u") },
 		"stale":                 func() { c.entry("t").stale = false },
-		"isReadByScripts":       func() { c.entry("current").isReadByScripts = true },
 		"damaged":               func() { c.entry("t").damaged = true },
 		"changes":               func() { c.entry("t").noteCommit(committedChange{at: 1}) },
 		"schemaChangedAt":       func() { c.entry("t").schemaChangedAt++ },

@@ -38,7 +38,7 @@ func (r *Executor) deferTableLock(name string) bool {
 		return false
 	}
 	if isWanted, _ := r.Catalog.OtherExclusive(r.Txn, name); !isWanted {
-		r.parent = r.cachedSchema(r.since, name)
+		r.parent = r.Catalog.Cached(r.Txn, r.since, name)
 	}
 	return r.parent != nil
 }
@@ -83,7 +83,7 @@ func (r *Executor) takeParentLock(err error) bool {
 		}
 	} else {
 		r.Txn.Locked(t.Name, engine.Shared)
-		if r.cachedSchema(r.since, t.Name) == t {
+		if r.Catalog.Cached(r.Txn, r.since, t.Name) == t {
 			return true
 		}
 	}

@@ -200,7 +200,7 @@ func Describe(j Job, read func(engine.Op) string) error {
 // planAtSnapshot plans the statement again, if its tables have changed since the snapshot.
 func (r *Executor) planAtSnapshot(read func(engine.Op) string) {
 	for _, t := range r.plan.Tables {
-		if r.cachedSchema(r.Catalog.Since(r.Txn), t.Name) == nil {
+		if r.Catalog.Cached(r.Txn, r.Catalog.Since(r.Txn), t.Name) == nil {
 			descriptor := read(engine.Op{Kind: engine.OpGet, Key: t.Name, Filter: irrelevant{}})
 			r.setTable(t.Name, r.Catalog.ParseSchema(t.Name, descriptor))
 		}

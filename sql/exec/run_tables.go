@@ -42,14 +42,6 @@ func (r *Executor) setTable(name string, t *schema.Table) {
 	lazymap.Set(&r.loaded, name, t)
 }
 
-// cachedSchema returns a schema as of a catalog clock, or nil if the statement must read it.
-func (r *Executor) cachedSchema(since uint64, name string) *schema.Table {
-	if r.isOnServer() {
-		return catalog.CachedForClient(r.Catalog, r.Txn, since, name)
-	}
-	return r.Catalog.Cached(r.Txn, since, name)
-}
-
 // table is object for a table.
 func (r *Executor) table(name string) *schema.Table {
 	if t := r.object(name); t.IsTable() {
@@ -72,7 +64,7 @@ func (r *Executor) object(name string) *schema.Table {
 	if r.isCatalogOnly || r.Inspects() && !r.Catalog.Shared {
 		return r.Catalog.Look(r.Txn, name)
 	}
-	t := r.cachedSchema(r.since, name)
+	t := r.Catalog.Cached(r.Txn, r.since, name)
 	if t == nil {
 		r.enqueue(engine.Op{Kind: engine.OpGet, Key: name, Filter: irrelevant{}})
 		r.loadsTable = true

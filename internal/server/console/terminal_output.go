@@ -15,7 +15,6 @@ import (
 	"conclave/sql/conn"
 	"conclave/sql/sqlerr"
 	"conclave/util/draw/palette"
-	"conclave/util/text/ascii"
 )
 
 // maxWidth bounds the padding that a client can ask for.
@@ -41,7 +40,7 @@ func (o *terminalOutput) prepare(request *remote.Request) {
 	}
 	o.display = d
 	o.printer.IsLinear = d.IsLinear
-	ascii.SetMode(&o.printer, d.IsASCII)
+	o.printer.IsASCII = d.IsASCII
 	o.printer.Width = nil
 	if d.Width > 0 {
 		o.printer.Width = func() int { return min(d.Width, maxWidth) }
@@ -51,7 +50,7 @@ func (o *terminalOutput) prepare(request *remote.Request) {
 		environment := map[string]string{"TERM": d.Term, "COLORTERM": d.ColorTerm}
 		colours = palette.For(func(name string) (string, bool) { return environment[name], true })
 	}
-	palette.Attach(&o.printer.Style, colours)
+	o.printer.Style.Palette = colours
 }
 
 // show adds the reply for a result of t.

@@ -57,21 +57,20 @@ func (s site) replace(dir string) error {
 	if err != nil {
 		return err
 	}
-	rest, plainNames := maps.Clone(s), map[string]bool{"touch.js": true} // only earlier builds have it
+	rest := maps.Clone(s)
 	delete(rest, "index.html")
 	for _, part := range []site{rest, {"index.html": s["index.html"]}} {
 		if err := part.write(dir); err != nil {
 			return err
 		}
 	}
+	plainNames := map[string]bool{}
 	for name := range s {
 		plainNames[hashInName.ReplaceAllString(name, ".")] = true
 	}
-	_, err = os.Stat(filepath.Join(dir, programFile))
-	hadPlainNames := err == nil // the first release had no hashes
 	for _, file := range before {
 		name := file.Name()
-		isOurs := plainNames[hashInName.ReplaceAllString(name, ".")] && (hadPlainNames || !plainNames[name])
+		isOurs := hashInName.MatchString(name) && plainNames[hashInName.ReplaceAllString(name, ".")]
 		if _, isCurrent := s[name]; isOurs && !isCurrent {
 			if err := os.Remove(filepath.Join(dir, name)); err != nil {
 				return err

@@ -12,8 +12,8 @@ import (
 // A change to one file renames all, and only the files of the latest build stay in the folder.
 func TestNewBuildSharesNoNameWithOldOne(t *testing.T) {
 	dir := t.TempDir()
-	released := site{"index.html": nil, "page.js": nil, programFile: nil, "syllabus.pdf": nil}
-	if err := released.write(dir); err != nil {
+	foreign := site{"syllabus.pdf": nil}
+	if err := foreign.write(dir); err != nil {
 		t.Fatal(err)
 	}
 	seen := map[string]bool{}

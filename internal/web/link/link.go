@@ -52,7 +52,6 @@ func Command() *command.Command {
 so nothing has to be uploaded. A script opens on the dashboard, and a rubric as
 an exercise. After the first file, list those that it reads with SOURCE or
 IMPORT. Together they may have 1 MB.`,
-		YieldsToFile: true,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) {
 			f.StringVar(&base, "base", "", "the `URL` of the site")
 		},

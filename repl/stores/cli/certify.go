@@ -18,10 +18,9 @@ import (
 func certifyCommand() *command.Command {
 	var config certify.Config
 	return &command.Command{
-		Name:         "certify",
-		Summary:      "test a participant of two-phase commit against its rules",
-		Usage:        []string{"certify -- COMMAND [ARGUMENT ...]"},
-		YieldsToFile: true,
+		Name:    "certify",
+		Summary: "test a participant of two-phase commit against its rules",
+		Usage:   []string{"certify -- COMMAND [ARGUMENT ...]"},
 		Help: `Starts COMMAND in the current folder, with PORT set to a free port. It must serve
 TransactionService (transaction.proto) in plain text on 127.0.0.1:$PORT. certify
 calls it, kills it with SIGKILL, starts it again, and prints each rule that it

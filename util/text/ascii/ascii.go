@@ -92,18 +92,3 @@ var comparisons = strings.NewReplacer("≥", ">=", "≤", "<=")
 // ExpandComparisons replaces ≥ and ≤, which have no character of their own. That widens the text, so it
 // must precede the layout.
 func ExpandComparisons(text string) string { return comparisons.Replace(text) }
-
-// Mode lets the printer that embeds it be switched to ASCII. It has no exported field or method, so it
-// adds nothing to the API of that type.
-type Mode struct{ isOn bool }
-
-func (m *Mode) asciiMode() *Mode { return m }
-
-// Printer is a type that embeds a Mode, such as repl.Text.
-type Printer interface{ asciiMode() *Mode }
-
-// SetMode turns the replacement on or off.
-func SetMode(p Printer, isOn bool) { p.asciiMode().isOn = isOn }
-
-// IsOn reports whether a printer's mode is ASCII.
-func IsOn(m Mode) bool { return m.isOn }
