@@ -1,13 +1,10 @@
 package conn
 
 import (
-	"slices"
-
 	"conclave/sql/exec"
 	"conclave/sql/internal/lazymap"
 	"conclave/sql/parse"
 	"conclave/sql/sqlerr"
-	"conclave/sql/types"
 )
 
 // PREPARE name AS and the Parse message of the extended protocol share one set of names. The name
@@ -134,23 +131,4 @@ func (c *Conn) deallocate(name string) (Result, *sqlerr.Error) {
 	_, err := c.Prepared(name)
 	c.DropPrepared(name)
 	return Result{Tag: "DEALLOCATE"}, err
-}
-
-// AsExecute stores the statement of a call as the unnamed one, and returns an EXECUTE of it with the
-// call's arguments. No SQL text can say that.
-func (c *Conn) AsExecute(call *exec.Call) *parse.Statement {
-	p := *call.Prepared
-	clause := &parse.Prepared{Args: slices.Clone(call.Exprs)}
-	for _, v := range call.Args {
-		clause.Args = append(clause.Args, &parse.Expr{Op: parse.Literal, Value: v})
-	}
-	p.Params = append(slices.Clone(p.Params), make([]types.Type, max(0, len(clause.Args)-len(p.Params)))...)
-	c.DropPrepared("")
-	c.finishPrepare("", &p)
-	return &parse.Statement{Kind: parse.Execute, Text: p.Statement.Text, Prepared: clause}
-}
-
-// ExecutesUnnamed reports whether st was made by AsExecute.
-func ExecutesUnnamed(st *Statement) bool {
-	return st.Tree.Kind == parse.Execute && st.Tree.Prepared.Name.Is == ""
 }
