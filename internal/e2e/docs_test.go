@@ -168,14 +168,20 @@ func TestPage(t *testing.T) {
 }
 `
 
-// TestGoExample runs the test of docs/reference/go.md in a new module, as the page describes.
+// TestGoExample runs the tests of docs/reference/go.md in a new module, as the page describes.
 func TestGoExample(t *testing.T) {
 	testsize.NeedFull(t)
 	page := pages(t)["docs/reference/go.md"]
 	dir := t.TempDir()
-	code := strings.Join(blocks(page, "go"), "\n") + pagingTest
-	if err := os.WriteFile(filepath.Join(dir, "bank_test.go"), []byte(code), 0o666); err != nil {
-		t.Fatal(err)
+	// A block without a package clause continues the file of the previous block.
+	const clause = "package bank\n"
+	files := strings.Split(strings.Join(blocks(page, "go"), "\n"), clause)[1:]
+	files[0] += pagingTest
+	for i, code := range files {
+		path := filepath.Join(dir, fmt.Sprintf("bank%d_test.go", i))
+		if err := os.WriteFile(path, []byte(clause+code), 0o666); err != nil {
+			t.Fatal(err)
+		}
 	}
 	here, err := os.Getwd()
 	if err != nil {

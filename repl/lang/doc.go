@@ -1,5 +1,28 @@
-// Package lang parses and formats the .kv language, and holds its help text. It executes nothing;
-// package session does that.
+// Package lang parses and formats the statements of the .kv language, including SQL, and holds its
+// help text. It executes nothing; package conclave/repl/session does that.
+//
+//	stmts, errs := lang.ParseLine("alice: BEGIN; put bob '3 coins' => OK", 1)
+//
+// Most programs need only these names:
+//
+//   - [ParseFile] parses a whole script, and returns no statement if any is invalid.
+//   - [ParseLine] parses one line, and [Parser.Line] a line of input whose SQL can span lines.
+//   - A [Statement] has a position, a session prefix, and a Node such as [Get], [Put] or [Begin].
+//     A program can also build one: Statement{Session: "alice", Node: Put{Key: k, Value: v}}.
+//   - [Statement.Canonical] formats a statement, without its prefix, as text that parses back to it.
+//   - An [Error] has the position and the message of a syntax error.
+//
+// # Data in statements
+//
+// [Quote] formats a key or a value for a statement such as PUT. It is not for SQL, where a bare or
+// double-quoted word names a column. Pass values to SQL as the parameters of Sessions.ExecuteSQL in
+// package session.
+//
+// [Escape] removes control characters from text. Every message of this package is already escaped;
+// callers that print data or canonical text must call Escape themselves.
+package lang
+
+// # Implementation notes
 //
 // Typed, piped and file input share one parser. ParseFile parses a whole script before any of it
 // runs; ParseLine and Parser.Line parse one line at a time.
@@ -54,9 +77,3 @@
 // Unknown settings, error codes, anomalies and HELP topics are parse errors. Unknown nodes,
 // transactions, crash points, messages and lessons are not, and neither are numbers, keys and
 // values that are too large (see CheckLimits): those fail when the statement runs.
-//
-// # Terminal safety
-//
-// Escape removes control characters from text. Every message of this package is already escaped;
-// callers that print data or canonical text must call Escape themselves.
-package lang

@@ -10,6 +10,7 @@ import (
 
 // Quote returns s in a form that parses back as s in the conclave dialect: bare if possible, otherwise in
 // double quotes. It also quotes s if it equals one of keywords, the keywords that are valid at that position.
+// It is for keys and their values. In SQL its result would name a column, so use a parameter there.
 func Quote(s string, keywords ...string) string {
 	if kvtext.IsBare(s) && !foldIn(s, keywords) {
 		return s

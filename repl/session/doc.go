@@ -1,16 +1,56 @@
-// Package session executes statements on a cluster. The prompt, pipes, script files and the
-// dashboard all go through it. It prints nothing: it returns Results, which package repl formats as
-// text or JSON.
+// Package session runs statements, including SQL and sagas, on a simulated cluster. It prints
+// nothing: each statement returns a [Result], which package conclave/repl/result describes.
+//
+//	s, err := session.New(session.Config{}) // three nodes, in memory
+//	...
+//	r, _ := s.ExecuteSQL("alice", "SELECT room FROM bookings WHERE guest = $1", guest)
+//	if r.Error != nil { ... }
+//	for _, row := range r.Rows.Rows { ... }
+//
+// Most programs need only these names:
+//
+//   - [New] starts a cluster as a [Config] describes it, and returns its [Sessions].
+//   - [Sessions.ExecuteSQL] runs one statement from its text, with Go values for $1, $2 and so on.
+//   - [Sessions.Execute] runs a statement that package conclave/repl/lang has parsed from a script.
+//   - [Sessions.Cluster] returns the cluster, for inspection.
+//   - [Sessions.End] ends a script, and closes the data folder if there is one.
+//
+// # Sessions
+//
+// A session is one client, like one database connection, and is created by its first statement. It
+// has a name, a home node that coordinates its transactions, at most one open transaction, at most
+// one blocked data statement, and a last result, which EXPECT compares. Outside BEGIN and COMMIT,
+// each statement is a transaction of its own. One goroutine drives all sessions, so a program
+// chooses how their statements interleave, and gets the same results in every run.
+//
+// # Waiting
+//
+// No call blocks on another transaction. A statement that has to wait returns the status [Waiting].
+// Its final result has Resumed set, and is returned by the call that unblocks it, which is usually
+// one of another session. Until then, the waiting session's data statements fail with BUSY, and
+// ROLLBACK cancels the wait.
+//
+// # Errors
+//
+// A statement that fails has the status [Failed] and an [Error], whose Code is one of those that
+// HELP ERRORS lists. errors.Is(r.Error, engine.ErrConflict) works, as with every sentinel error of
+// package conclave/engine, and is false if the statement has succeeded. Result.Error is a pointer,
+// so compare it with nil before you return it as an error.
+//
+// To run a script with expectations, set [Config].Policy, and read [Sessions.Failures] after
+// [Sessions.End].
+package session
+
+// # Implementation notes
+//
+// The prompt, pipes, script files and the dashboard all go through this package. Package repl
+// formats its Results as text or JSON.
 //
 //	lang.Statement ──▶ Sessions.Execute ──▶ Result, Result, ...
 //	                     ├─ record        append it to the journal
 //	                     ├─ checkAllowed  SYNTAX, BUSY, TXN_ABORTED, LIMIT
 //	                     ├─ dispatch      one handler for each statement (handlers.go)
 //	                     └─ deliver       last result, open errors, failures
-//
-// A session is one client, like one database connection. It has a name, a home node that
-// coordinates its transactions, at most one open transaction, at most one blocked data statement,
-// and a last result, which EXPECT compares. Sessions holds all sessions of one cluster.
 //
 // # Layout
 //
@@ -103,4 +143,3 @@
 // Transactions use only the interfaces Store, Txn and Ticket, so an external store (a Server, opened
 // by Config.Connect) can replace the simulated cluster. Fault injection and most inspection need
 // the simulation. There, a statement without trait.Portable fails with UNSUPPORTED.
-package session
