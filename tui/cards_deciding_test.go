@@ -102,7 +102,7 @@ func TestDecidingRecordAfterTwelveTransactions(t *testing.T) {
 
 func TestDecidingRecordIsBold(t *testing.T) {
 	t.Parallel()
-	bold := style.StrongGood()
+	bold := style.StrongGood
 	s := newHarness(t, "", 80, 24).withoutScenes().enter(commitOnTwoNodes)
 	for _, theme := range []string{"dark", "light", "plain"} {
 		s.useTheme(theme).wantInk(`◆● COMMIT T1 @2 n1, n3`, bold, true)

@@ -27,9 +27,9 @@ func (m *model) openCommand(text string) {
 
 // openEditor opens the text field of the command line and the prompt.
 func (m *model) openEditor(text string) {
-	m.singleKeys.killDialog.close()
+	m.killDialog.close()
 	// The letters so far were shortcuts, and not the start of a statement.
-	m.singleKeys.detector.reset()
+	m.detector.reset()
 	m.closeCoveringOverlays()
 	m.editor.open(text)
 }

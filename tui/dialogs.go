@@ -31,7 +31,7 @@ func (d *quitDialog) open() tea.Cmd {
 }
 
 func (d *quitDialog) mode() mode {
-	m, detector := d.m, &d.m.singleKeys.detector
+	m, detector := d.m, &d.m.detector
 	answer := func() {
 		d.isOpen = false
 		detector.reset()
@@ -80,7 +80,7 @@ func (d *killDialog) isOpen() bool { return d.node != "" }
 func (d *killDialog) close() { d.node = "" }
 
 func (d *killDialog) mode() mode {
-	m, node, detector := d.m, d.node, &d.m.singleKeys.detector
+	m, node, detector := d.m, d.node, &d.m.detector
 	answer := func() {
 		d.close()
 		detector.reset()

@@ -77,8 +77,8 @@
 //		hint: "for the footer", help: "for ?"}
 //
 // The footer and the help list the rows in order. A row without keys, such as a hintRow, only adds
-// to those lists. The footer has room for few hints, so most have a condition. model.ui and its
-// internal part, model.uiState, tell the screen what the user has selected, opened and typed.
+// to those lists. The footer has room for few hints, so most have a condition. model.ui tells
+// the screen what the user has selected, opened and typed.
 //
 // Every operation on the cluster is a job (jobs.go). Jobs run one at a time in their own
 // goroutine, and only the running job may use the driver or the cluster. Meanwhile the screen shows
@@ -96,7 +96,7 @@
 //
 // # Packages
 //
-// README.md lists the packages below this one, and says which of them are released.
+// README.md lists the packages below this one.
 //
 // # Determinism
 //

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/explain/sequence"
 	"conclave/explain/why"
-	"conclave/repl/diagram"
 	"conclave/util/testutil/testsize"
 	"conclave/util/text/phrase"
 )
@@ -25,7 +25,7 @@ func (t *truth) stepFacts(step why.Step) (drawn, hidden []*fact) {
 		}
 		isLike := func(m match) bool {
 			// Two kinds may share a short label.
-			labels, _ := diagram.MessageLabels(m.TraceView, phrase.Txn)
+			labels := sequence.MessageLabels(m.TraceView, phrase.Txn)
 			isSameKind := typeOf(m.TraceView) == typeOf(f.TraceView) ||
 				(m.Message != 0 && f.isNamed(labels[len(labels)-1]))
 			hasSameEnds := m.Node == f.Node && m.Peer == f.Peer
@@ -97,8 +97,8 @@ func (t *truth) hiddenSteps(
 }
 
 func (s *harness) screenWithSteps() string {
-	s.m.uiState.ShowsSteps = true
-	defer func() { s.m.uiState.ShowsSteps = false }()
+	s.m.ui.State.ShowsSteps = true
+	defer func() { s.m.ui.State.ShowsSteps = false }()
 	return s.screen()
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"conclave/engine/view"
 	"conclave/repl/lang"
-	"conclave/tui/internal/player"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 )
@@ -59,7 +59,7 @@ func (m *model) faultButtons() (groups []screen.ButtonGroup) {
 // faultMenu chooses the node and the message that faults apply to, and builds their statements.
 type faultMenu struct {
 	scene  *scene.Scene
-	status *player.Status
+	status *drive.Status
 	focus  screen.Focus
 	// ignoresFocus is set if the prompt is open and no card is selected. The focused card is then
 	// not the user's choice.
@@ -72,7 +72,7 @@ type faultMenu struct {
 func (m *model) faultMenu() faultMenu {
 	return faultMenu{
 		scene: m.scene, status: &m.status, focus: m.ui.Focus,
-		ignoresFocus: m.prompt.isOpen && !m.uiState.IsCardSelected(), isEditing: m.isEditing(),
+		ignoresFocus: m.prompt.isOpen && !m.ui.State.IsCardSelected(), isEditing: m.isEditing(),
 	}
 }
 
@@ -206,7 +206,7 @@ func (m *model) runText(text string) tea.Cmd {
 	}
 	// If the user works at the prompt, the statement plays event by event, like a typed line.
 	if m.prompt.isInUse {
-		return m.playShortcut(player.Line{Text: text, Stmts: stmts})
+		return m.playShortcut(drive.Line{Text: text, Stmts: stmts})
 	}
 	return m.runAtOnce(stmts)
 }

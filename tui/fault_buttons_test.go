@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/tui/internal/player"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 )
@@ -122,8 +122,8 @@ func TestKindsOfStatements(t *testing.T) {
 		"change fault": "KILL n1; KILL n1 AT votes.in; KILL ann; RECOVER mail; RECOVER ALL; HEAL; DROP m1; DUP m1; VOTE n1 NO; DISK n1 FULL",
 	} {
 		for _, st := range parseScript(t, lines).Statements() {
-			got := textIf(player.ChangesCluster(st), "change") +
-				textIf(player.IsFault(st), " fault") + textIf(player.NeedsIdleCluster(st), " idle")
+			got := textIf(drive.ChangesCluster(st), "change") +
+				textIf(drive.IsFault(st), " fault") + textIf(drive.NeedsIdleCluster(st), " idle")
 			checkRule(t, st.Canonical(), got, want)
 		}
 	}

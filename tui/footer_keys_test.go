@@ -126,12 +126,12 @@ var oppositeKeys = map[string]string{"up": "down", "down": "up", "[": "]", "]": 
 // visibleState returns what the user can tell of the dashboard. It leaves out the notice unless asked,
 // because a refusal such as "nothing to step" is no effect.
 func (s *harness) visibleState(withNotice bool) string {
-	notice, feedback := s.m.notice, s.m.uiState.Feedback
+	notice, feedback := s.m.notice, s.m.ui.State.Feedback
 	if !withNotice {
-		s.m.notice, s.m.uiState.Feedback.Notice = "", ""
+		s.m.notice, s.m.ui.State.Feedback.Notice = "", ""
 	}
 	state := fmt.Sprint(s.screen(), s.quit, s.m.playback.speed, s.m.driver.Stopped())
-	s.m.notice, s.m.uiState.Feedback = notice, feedback
+	s.m.notice, s.m.ui.State.Feedback = notice, feedback
 	return state
 }
 

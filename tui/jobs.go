@@ -9,7 +9,6 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/drive"
-	"conclave/tui/internal/player"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 )
@@ -35,7 +34,7 @@ type jobResult struct {
 	results []session.Result
 	place   *drive.Place // the position in the run, to which an undo can return
 	err     error
-	status  player.Status
+	status  drive.Status
 }
 
 // submit starts j, or queues it if the driver is busy and the queue is not full.
@@ -88,7 +87,7 @@ func (m *model) applyResult(msg jobResult) tea.Cmd {
 	}
 	// The new picture starts unscrolled, and without the steps of the old account.
 	m.ui.Scroll[screen.Diagram] = 0
-	m.uiState.ShowsSteps = false
+	m.ui.State.ShowsSteps = false
 	m.prompt.updateFromSessions(m.driver.Sessions())
 	m.prompt.trackUnsavedWork(msg.results)
 	m.updateQuestion()

@@ -158,7 +158,7 @@ func (l *launch) noteQuit(m *model) {
 	}
 	d := m.driver
 	from, isLesson := l.originOf(d.Script())
-	if from.kind == pipedScript || d.Ended() || seekerOf(d).HasScriptQuit() {
+	if from.kind == pipedScript || d.Ended() || d.Player().HasScriptQuit() {
 		return
 	}
 	step := stepAfterRestart(d, from)
@@ -198,7 +198,7 @@ func stepAfterRestart(d *drive.Driver, from origin) int {
 	if err != nil || edited == nil || len(edited.Statements()) == 0 {
 		return here.Outline.StepAt(here.Position)
 	}
-	outline := watch.Outline(seekerOf(drive.New(sess, edited)).Outline())
+	outline := watch.Outline(drive.New(sess, edited).Player().Outline())
 	position, _ := here.Find(outline, false)
 	return outline.StepAt(position)
 }

@@ -21,7 +21,7 @@ import (
 func (m *model) titlePage() *screen.Opening {
 	hasRunStatement := m.scene.Script.Done > 0
 	isUntouched := !hasRunStatement && len(m.scene.Events) == 0 && !m.scene.OffScript
-	hasSelection := m.uiState.IsCardSelected() || m.ui.Focus != defaultFocus
+	hasSelection := m.ui.State.IsCardSelected() || m.ui.Focus != defaultFocus
 	isInspecting := hasSelection || m.scene.Step.Tables != nil
 	if !isUntouched || isInspecting {
 		return nil

@@ -9,7 +9,6 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/drive"
-	"conclave/tui/internal/player"
 )
 
 // This file starts, pauses and steps the line in flight. line_timing.go sets its pace. A full queue
@@ -25,12 +24,12 @@ func (m *model) hasLineInFlight() bool { return m.playback.state.hasLine() }
 // playLine runs a line from the prompt. A statement that is still playing is finished first. One
 // that is paused stays where it is, so the new line intervenes in it, unless that line needs the
 // cluster to itself.
-func (m *model) playLine(line player.Line) tea.Cmd {
+func (m *model) playLine(line drive.Line) tea.Cmd {
 	if m.load != nil {
 		// The running LOAD takes the statements.
 		return m.runAtOnce(line.Stmts)
 	}
-	needsIdleCluster := slices.ContainsFunc(line.Stmts, player.NeedsIdleCluster)
+	needsIdleCluster := slices.ContainsFunc(line.Stmts, drive.NeedsIdleCluster)
 	line.Intervenes = m.playback.state == linePaused && !needsIdleCluster
 	line.IsLong = len(line.Stmts) > maxPlayedStatements
 	// A line has at least one statement.
@@ -51,7 +50,7 @@ func (m *model) playLine(line player.Line) tea.Cmd {
 
 // playShortcut runs the statement of a key or a click. A pause stays, so that further faults can
 // follow.
-func (m *model) playShortcut(line player.Line) tea.Cmd {
+func (m *model) playShortcut(line drive.Line) tea.Cmd {
 	if !m.hasLineInFlight() {
 		return m.playLine(line)
 	}
@@ -61,7 +60,7 @@ func (m *model) playShortcut(line player.Line) tea.Cmd {
 	return m.submitLine(line)
 }
 
-func (m *model) submitLine(line player.Line) tea.Cmd {
+func (m *model) submitLine(line drive.Line) tea.Cmd {
 	m.prompt.followsRefusal = false
 	m.uncoverPicture()
 	m.faultTimeLimit.restartOnFault(line.Stmts)
@@ -97,7 +96,7 @@ func (m *model) runAtOnce(stmts []lang.Statement) tea.Cmd {
 
 // resumeOnFault ends the pause if stmts have a fault, to show its effect.
 func (m *model) resumeOnFault(stmts []lang.Statement) {
-	if slices.ContainsFunc(stmts, player.IsFault) {
+	if slices.ContainsFunc(stmts, drive.IsFault) {
 		m.playback.state = linePlaying
 		m.lineProgress = lineProgress{pausesOnError: true}
 	}

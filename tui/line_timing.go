@@ -8,7 +8,7 @@ import (
 
 	"conclave/engine"
 	"conclave/repl/lang"
-	"conclave/tui/internal/player"
+	"conclave/tui/internal/drive"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 )
@@ -142,7 +142,7 @@ func (t *faultTimeLimit) stop() { t.isRunning = false }
 func (t *faultTimeLimit) hasExpired() bool { return t.isRunning && t.elapsed >= maxFaultTime }
 
 func (t *faultTimeLimit) restartOnFault(stmts []lang.Statement) {
-	if slices.ContainsFunc(stmts, player.IsFault) {
+	if slices.ContainsFunc(stmts, drive.IsFault) {
 		t.restart()
 	}
 }

@@ -3,7 +3,6 @@ package tui
 import (
 	"time"
 
-	"conclave/tui/internal/listsearch"
 	"conclave/tui/internal/screen"
 )
 
@@ -35,7 +34,7 @@ func (m *model) updateLiveView() {
 	if last == m.scene || isTooSoon || (v.isSlowToFilter && m.filter.isOpen()) {
 		return
 	}
-	screen.ReadView(&m.ui, view, m.scene, m.driver.Player().(listsearch.Source))
+	screen.ReadView(&m.ui, view, m.scene, m.driver.Player())
 	elapsed := m.now().Sub(start)
 	*v = liveView{isSlowToFilter: elapsed > maxReadPerKey}
 	if elapsed > minPacedRead {

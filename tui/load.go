@@ -13,7 +13,6 @@ import (
 	"conclave/repl/session"
 	"conclave/repl/session/crashreport"
 	"conclave/tui/internal/drive"
-	"conclave/tui/internal/player"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 )
@@ -95,7 +94,7 @@ func (c *coroutine) run() tea.Msg {
 }
 
 func changesCluster(a lang.After) bool {
-	return player.ChangesCluster(lang.Statement{Node: a.Then})
+	return drive.ChangesCluster(lang.Statement{Node: a.Then})
 }
 
 // loadPacer spaces the updates of a LOAD in virtual time.
@@ -158,7 +157,7 @@ func (l *runningLoad) isWaiting() bool {
 	isAtEmptyPrompt := m.prompt.isOpen && m.prompt.isEmpty()
 	isTyping := m.ui.Command.Open && !isAtEmptyPrompt
 	isReading := m.overlays.isOpen() && !m.overlays.isLiveOnTop()
-	return l.isPaused || isTyping || isReading || m.singleKeys.killDialog.isOpen()
+	return l.isPaused || isTyping || isReading || m.killDialog.isOpen()
 }
 
 // resume continues the suspended job. While the LOAD waits, it only schedules another tick, unless

@@ -155,7 +155,7 @@ func TestHelpExplainsTheScreenOnItsFirstPage(t *testing.T) {
 		s.m.toggleHelp()
 		page, names := squeeze(s.screen()), ""
 		s.m.overlays.close()
-		for _, term := range s.m.uiState.Terms {
+		for _, term := range s.m.ui.State.Terms {
 			names += " " + digits.ReplaceAllString(term.Key, "1")
 			words := strings.Fields(term.Words)
 			if !strings.Contains(page, term.Key+" "+words[0]) ||

@@ -10,7 +10,6 @@ import (
 	"conclave/repl/terminal"
 	"conclave/tui/internal/drive"
 	"conclave/tui/internal/layout"
-	"conclave/tui/internal/player"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 	"conclave/tui/internal/style"
@@ -21,14 +20,15 @@ type model struct {
 	world  *World
 	server *servedModel // nil unless the dashboard is that of a server
 
-	driver     *drive.Driver
+	runState
+
 	jobs       jobQueue
 	load       *runningLoad // nil unless the running job is in a LOAD
 	isQuitting bool         // the dashboard quits when the running job returns
 
 	// The last job has returned these. Unlike the driver, they may be read at any time.
 	scene  *scene.Scene
-	status player.Status
+	status drive.Status
 	place  *drive.Place // the position in the run, to which Driver.Undo can return
 
 	playback       playback
@@ -47,17 +47,13 @@ type model struct {
 	resultList  resultList
 	singleKeys  singleKeys
 	answerInput answerInput
-	quitDialog  quitDialog
-	sessionName sessionNameDetector
 
 	ui          screen.UI     // what the user has selected, opened, scrolled and typed
-	uiState     *screen.State // points to the unexported part of ui
 	overlays    *overlayStack // points to ui.Overlays
 	w, h        int           // the size of the screen
 	styles      *style.Styles
 	chosenTheme string        // the theme that the user has switched to, or ""
 	profile     style.Profile // the terminal's colour depth
-	notice      string        // overrides the scene's notice
 	// hasNewResult means that a job has changed the results since the last key.
 	hasNewResult  bool
 	isWelcomePage bool
@@ -68,6 +64,30 @@ type model struct {
 	// Tests replace these, so that they need not wait.
 	after func(time.Duration, tea.Msg) tea.Cmd
 	now   func() time.Time
+}
+
+// runState is the part of the model that is valid only for one run. When --watch reloads a script,
+// replaceDriver replaces it whole.
+type runState struct {
+	driver *drive.Driver
+	notice string // overrides the scene's notice
+
+	killDialog killDialog
+	quitDialog quitDialog
+
+	// Each detector holds a place in the run, to which it may return.
+	detector    statementDetector // notices that single keys spell a statement
+	sessionName sessionNameDetector
+}
+
+func newRunState(m *model, d *drive.Driver) runState {
+	return runState{
+		driver:      d,
+		killDialog:  killDialog{m: m},
+		quitDialog:  quitDialog{m: m},
+		detector:    statementDetector{m: m},
+		sessionName: sessionNameDetector{m: m},
+	}
 }
 
 // isEditing reports whether keys edit the command line or the filter, and so are not shortcuts.
@@ -89,10 +109,11 @@ func newModel(w *World) *model {
 		w.History = &terminal.History{}
 	}
 	m := &model{
-		world: w, driver: drive.New(w.Sessions, w.Script), profile: w.Profile,
+		world: w, profile: w.Profile,
 		after: after, now: time.Now,
 		playback: playback{speed: 1},
 	}
+	m.runState = newRunState(m, drive.New(w.Sessions, w.Script))
 	m.chooseTheme(w.startTheme)
 	m.driver.Offer(w.lessonToReplay)
 	if w.holdsClock {
@@ -100,7 +121,6 @@ func newModel(w *World) *model {
 		m.driver.Player().HoldClock(true)
 	}
 	m.overlays = (*overlayStack)(&m.ui.Overlays)
-	m.uiState = screen.StateOf(&m.ui)
 	m.command = commandLine{m: m}
 	m.prompt = promptLine{m: m, reader: input.NewPrompt()}
 	m.editor = lineEditor{
@@ -113,10 +133,8 @@ func newModel(w *World) *model {
 	if w.served != nil {
 		m.resultList.observeServer(w.served)
 	}
-	m.singleKeys = singleKeys{m: m, killDialog: killDialog{m: m}, detector: statementDetector{m: m}}
+	m.singleKeys = singleKeys{m: m}
 	m.answerInput = answerInput{m: m}
-	m.quitDialog = quitDialog{m: m}
-	m.sessionName = sessionNameDetector{m: m}
 	m.place = m.driver.Place()
 	m.questions = questionState{script: m.driver.Script(), answers: map[int]string{}}
 	if w.Speed > 0 {
@@ -212,7 +230,7 @@ func (m *model) updateFeedback() {
 	// The list of results shows a new result itself.
 	showsResult := m.hasNewResult && !m.resultList.isOpen()
 	notice := cmp.Or(m.notice, onlyIf(showsResult, m.scene.Notice))
-	m.uiState.Feedback = screen.Feedback{Notice: notice, ShowsResult: showsResult}
+	m.ui.State.Feedback = screen.Feedback{Notice: notice, ShowsResult: showsResult}
 }
 
 // keepLayout makes the next scene start from the heights of a new one.

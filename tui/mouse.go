@@ -29,7 +29,7 @@ func (m *model) handleClick(x, y int) tea.Cmd {
 	shown := m.displayedScene()
 	if button, ok := screen.ButtonAt(shown, &m.ui, m.w, m.h, x, y, m.styles); ok {
 		m.notice = ""
-		m.singleKeys.killDialog.close()
+		m.killDialog.close()
 		return tea.Batch(m.finishAnimation(), m.pressButton(button.Statement))
 	}
 	if i := screen.MessageAt(shown, &m.ui, m.w, m.h, x, y, m.styles); i >= 0 {

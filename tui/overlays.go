@@ -144,7 +144,7 @@ func (m *model) toggleHelp() {
 	// The help defines the terms that are on the screen, so the screen is painted before the help
 	// covers it.
 	painted := screen.Paint(m.displayedScene(), &m.ui, m.w, m.h, m.styles)
-	m.uiState.Terms = screen.TermsOf(painted.Text())
+	m.ui.State.Terms = screen.TermsOf(painted.Text())
 	const title = "this screen, then the keys (↓); HELP explains the statements"
 	m.overlays.push(screen.Overlay{Kind: screen.HelpKeys, Title: title})
 }

@@ -9,7 +9,6 @@ import (
 	"conclave/repl/lang/input"
 	"conclave/repl/schedule/pasted"
 	"conclave/tui/internal/drive"
-	"conclave/tui/internal/player"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 	"conclave/util/text/kvtext"
@@ -155,7 +154,7 @@ func (p *promptLine) refuse(refusal *input.Refusal) tea.Cmd {
 		return nil
 	}
 	return m.submitEvenIfQueueFull(func(d *drive.Driver) error {
-		d.Player().(player.PasteRefuser).RefusePaste(refusal.Stmts)
+		d.Player().RefusePaste(refusal.Stmts)
 		return nil
 	})
 }

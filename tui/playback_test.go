@@ -13,7 +13,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/tui/internal/drive"
-	"conclave/tui/internal/player"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 	"conclave/tui/internal/style"
@@ -223,26 +222,26 @@ func TestLengthOfAnAnimation(t *testing.T) {
 }
 
 func TestTimeOfAnEventOfALine(t *testing.T) {
-	countdown := func(started, deadline time.Duration) player.Status {
-		return player.Status{
+	countdown := func(started, deadline time.Duration) drive.Status {
+		return drive.Status{
 			IsClockRunning: true, IsCountdown: true, Started: started, Deadline: deadline,
 		}
 	}
 	for rule, c := range map[string]struct {
-		status      player.Status
+		status      drive.Status
 		isUnsettled bool
 		want        time.Duration
 	}{
 		"five votes share a round":    {isUnsettled: true, want: 200 * milli},
 		"a decision is twice as fast": {want: 100 * milli},
 		"the clock is twice as fast": {
-			player.Status{IsClockRunning: true}, true, 100 * milli,
+			drive.Status{IsClockRunning: true}, true, 100 * milli,
 		},
 		"the rest of an event is short": {
-			status: player.Status{IsMidEvent: true, IsClockRunning: true}, want: 50 * milli,
+			status: drive.Status{IsMidEvent: true, IsClockRunning: true}, want: 50 * milli,
 		},
 		"a step of a schedule": {
-			status: player.Status{IsBetweenSteps: true}, want: time.Second,
+			status: drive.Status{IsBetweenSteps: true}, want: time.Second,
 		},
 		"a quarter of a timer is left": {
 			status: countdown(7*time.Second, 11*time.Second), want: countdownTime / 4,
@@ -283,10 +282,10 @@ func TestFactsThatSetThePace(t *testing.T) {
 }
 
 func TestWhenTheRestOfALineRunsAtOnce(t *testing.T) {
-	clock := player.Status{IsClockRunning: true}
+	clock := drive.Status{IsClockRunning: true}
 	for rule, c := range map[string]struct {
 		play       lineProgress
-		status     player.Status
+		status     drive.Status
 		sinceFault time.Duration
 		want       bool
 	}{
@@ -314,7 +313,7 @@ func TestWhenTheRestOfALineRunsAtOnce(t *testing.T) {
 			play: lineProgress{elapsed: time.Hour, pausesAtCommit: true},
 		},
 		"each step of a schedule has time": {
-			lineProgress{elapsed: time.Hour}, player.Status{IsBetweenSteps: true}, time.Hour, false,
+			lineProgress{elapsed: time.Hour}, drive.Status{IsBetweenSteps: true}, time.Hour, false,
 		},
 	} {
 		for _, isResumed := range []bool{false, true} {

@@ -17,7 +17,7 @@ type presenterRemote struct{ m *model }
 func (c presenterRemote) mode() mode {
 	m := c.m
 	hasNoSelection := func() bool {
-		return m.ui.Focus.Panel == screen.Cards && !m.uiState.IsCardSelected()
+		return m.ui.Focus.Panel == screen.Cards && !m.ui.State.IsCardSelected()
 	}
 	return mode{name: "remote control", isOff: m.overlays.isOpen(), bindings: []binding{
 		{keys: "right", when: func() bool { return m.mayRedo && hasNoSelection() }, cmd: m.redoStep},

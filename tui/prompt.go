@@ -10,7 +10,6 @@ import (
 	"conclave/repl/session"
 	"conclave/repl/session/prompt"
 	"conclave/tui/internal/drive"
-	"conclave/tui/internal/player"
 	"conclave/tui/internal/screen"
 	"conclave/util/text/kvtext"
 	"conclave/util/text/phrase"
@@ -77,7 +76,7 @@ func (p *promptLine) reopen() (cmd tea.Cmd) {
 		cmd = m.closeTableOrChart()
 	}
 	m.filter.clearEvents()
-	if !m.uiState.IsCardEnlarged() || m.isListSelected() {
+	if !m.ui.State.IsCardEnlarged() || m.isListSelected() {
 		m.clearSelection()
 	}
 	p.open(p.draft)
@@ -161,7 +160,7 @@ func (p *promptLine) parseAndRun(text string) tea.Cmd {
 	p.isInUse = true
 	p.hasPastedNewline = false
 	m.editor.setText("")
-	line := player.Line{IsPasted: isPasted}
+	line := drive.Line{IsPasted: isPasted}
 	if isPasted && text == p.pastedText {
 		line.Paste = p.numPastes
 	}
@@ -173,7 +172,7 @@ func (p *promptLine) parseAndRun(text string) tea.Cmd {
 }
 
 // runEntry runs a complete entry. line says whether it was pasted.
-func (p *promptLine) runEntry(entry input.Entry, line player.Line) tea.Cmd {
+func (p *promptLine) runEntry(entry input.Entry, line drive.Line) tea.Cmd {
 	m, stmts := p.m, entry.Stmts
 	if entry.HasMultiLineString {
 		m.editor.stopBrowsingHistory()
@@ -190,7 +189,7 @@ func (p *promptLine) runEntry(entry input.Entry, line player.Line) tea.Cmd {
 	if name, ok := m.lessonNamed(stmts); ok {
 		return m.startLesson(name)
 	}
-	if slices.ContainsFunc(stmts, player.ChangesCluster) {
+	if slices.ContainsFunc(stmts, drive.ChangesCluster) {
 		// The user may quit before the results arrive.
 		p.hasUnsaved = true
 	}
@@ -228,7 +227,7 @@ func (p *promptLine) copyToScreen() {
 	shown.Note = p.partitionOrClockNote()
 	shown.Buttons = m.faultButtons()
 	shown.IsClockHeld = m.isClockHeld
-	m.uiState.Prompt = shown
+	m.ui.State.Prompt = shown
 }
 
 // updateFromSessions takes the prompt's label and suggestion from the sessions, which no job may be
@@ -252,7 +251,7 @@ func (p *promptLine) trackUnsavedWork(results []session.Result) {
 				"to save the whole run, press enter and SAVE again"
 		case hasSavedRun:
 			p.hasUnsaved = false
-		case p.hasEnteredLine() && player.ChangesCluster(lang.Statement{Node: r.Stmt}):
+		case p.hasEnteredLine() && drive.ChangesCluster(lang.Statement{Node: r.Stmt}):
 			// Changes before the first line do not count: they are the script's, which can run
 			// again.
 			p.hasUnsaved = true

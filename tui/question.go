@@ -98,9 +98,9 @@ func (m *model) showQuestion(sc *scene.Scene) {
 	if s.current != nil {
 		sc.Caption = slices.Concat(sc.Caption, s.captionLines(m.w))
 	}
-	m.uiState.HasQuestion = s.current != nil
+	m.ui.State.HasQuestion = s.current != nil
 	// A web page sets HidesCaption, and shows the captions and the score itself.
-	if !s.isFinished() || sc.Notice != "" || m.uiState.HidesCaption {
+	if !s.isFinished() || sc.Notice != "" || m.ui.State.HidesCaption {
 		return
 	}
 	// In a recording, no one was there to answer.

@@ -36,7 +36,7 @@ const answerTypingGap = 2 * time.Second
 func (a *answerInput) questionMode() mode {
 	m, s := a.m, &a.m.questions
 	q := s.unanswered()
-	isCovered := m.overlays.isOpen() || m.singleKeys.killDialog.isOpen()
+	isCovered := m.overlays.isOpen() || m.killDialog.isOpen()
 	// With any other focus, enter opens the focused item.
 	canGoOn := func() bool { return !isCovered && m.ui.Focus == defaultFocus }
 	goOn := binding{keys: "enter", when: canGoOn, cmd: m.nextStepOrPause}

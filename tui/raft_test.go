@@ -22,7 +22,7 @@ func TestElectionStepByStep(t *testing.T) {
 		"Reply r1 yes", "won term 2 of r1", "term 2 #1+1", "r1 LEADER term 2 #2",
 	} {
 		for i := 0; i < 10 && !strings.Contains(s.screen(), want); i++ {
-			s.press("n").m.singleKeys.detector.reset()
+			s.press("n").m.detector.reset()
 		}
 		s.mustShow(want)
 	}

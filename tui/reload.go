@@ -11,7 +11,6 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/drive"
-	"conclave/tui/internal/player"
 	"conclave/tui/internal/screen"
 	"conclave/tui/internal/watch"
 )
@@ -30,7 +29,7 @@ type reloader struct {
 	obstacle string
 	// offScriptAt is the user's place while pending waits for typed statements to be undone, or nil. The key u
 	// also undoes the script's steps after those statements, and the reload then returns here.
-	offScriptAt *player.Position
+	offScriptAt *drive.Position
 	// latest is the latest reload, or nil. Only its job may use it while isReloading is set.
 	latest      *reload
 	isReloading bool
@@ -40,7 +39,7 @@ type reloader struct {
 type reload struct {
 	// bookmark is the user's place for as long as the driver stays at reached, which may fall short of it.
 	bookmark watch.Bookmark
-	reached  player.Position
+	reached  drive.Position
 	script   *drive.Script
 	// changedStep is the first step that differs. It is 0 if none does, and numSteps+1 if steps are
 	// missing at the end.
@@ -51,17 +50,15 @@ type reload struct {
 	hasFailedEarly bool
 }
 
-func seekerOf(d *drive.Driver) player.Seeker { return d.Player().(player.Seeker) }
-
 // bookmarkOf returns the position of a driver in its script.
 func bookmarkOf(d *drive.Driver) watch.Bookmark {
-	return watch.Bookmark{Outline: seekerOf(d).Outline(), Position: seekerOf(d).Position()}
+	return watch.Bookmark{Outline: d.Player().Outline(), Position: d.Player().Position()}
 }
 
 // readFile reads the files of the running job. The script gets those of its own version, so that a broken
 // save cannot reach it. What the user types gets those on the disk.
 func (r *reloader) readFile(path string) ([]byte, error) {
-	if d := r.m.driver; d.Script() == r.shown.Script && !seekerOf(d).IsOffScript() {
+	if d := r.m.driver; d.Script() == r.shown.Script && !d.Player().IsOffScript() {
 		return r.shown.ReadFile(path)
 	}
 	return session.ReadScript(path)
@@ -104,7 +101,7 @@ func (r *reloader) update(news *string) (cmd tea.Cmd) {
 		*news = "reloading " + shortName(r.path) + "…"
 	}
 	// The footer takes over from the notice, which the next key removes.
-	m.uiState.FooterNotice = cmp.Or(onlyIf(m.notice != r.obstacle, r.obstacle), *news)
+	m.ui.State.FooterNotice = cmp.Or(onlyIf(m.notice != r.obstacle, r.obstacle), *news)
 	return cmd
 }
 
@@ -112,7 +109,7 @@ func (r *reloader) update(news *string) (cmd tea.Cmd) {
 func (r *reloader) notePlace() {
 	r.offScriptAt = nil
 	if d := r.m.driver; d.Script() == r.shown.Script {
-		place := seekerOf(d).Position()
+		place := d.Player().Position()
 		r.offScriptAt = &place
 	}
 }
@@ -128,7 +125,7 @@ func (r *reloader) setObstacle(text string) {
 	r.obstacle = text
 }
 
-func (m *model) hasDialog() bool { return m.quitDialog.isOpen || m.singleKeys.killDialog.isOpen() }
+func (m *model) hasDialog() bool { return m.quitDialog.isOpen || m.killDialog.isOpen() }
 
 // describeWait says which work of the user a reload would discard, or returns "".
 func (r *reloader) describeWait() string {
@@ -137,7 +134,7 @@ func (r *reloader) describeWait() string {
 	switch {
 	case !from.isSameFile(launch.main):
 		return "the reload waits for you to return: type LESSON " + lang.Quote(r.path)
-	case seekerOf(d).IsOffScript():
+	case d.Player().IsOffScript():
 		key := ifElse(d.Scripted(), "u", "B")
 		return "the reload waits for you to undo what you have typed: press " +
 			onlyIf(r.m.isEditing(), "esc, then ") + key
@@ -165,7 +162,7 @@ func (r *reloader) start() tea.Cmd {
 	r.isReloading = true
 	m.replaceDriver(drive.New(sess, edited.Script))
 	return m.submit(func(d *drive.Driver) error {
-		here, outline := bookmarkOf(old), watch.Outline(seekerOf(d).Outline())
+		here, outline := bookmarkOf(old), watch.Outline(d.Player().Outline())
 		if offScriptAt != nil {
 			here.Position = *offScriptAt
 		}
@@ -174,7 +171,7 @@ func (r *reloader) start() tea.Cmd {
 		if hasStayed {
 			bookmark = previous.bookmark
 		}
-		var target player.Position
+		var target drive.Position
 		target, outcome.bookmark = bookmark.Find(outline, here.IsAtEnd())
 		steps := edited.StepDigests(outline)
 		outcome.numSteps = len(steps)
@@ -184,7 +181,7 @@ func (r *reloader) start() tea.Cmd {
 }
 
 // seek goes to target, or to the step before effect, which may be nil, if that is earlier.
-func (r *reload) seek(d *drive.Driver, outline watch.Outline, target player.Position, effect *watch.Effect) error {
+func (r *reload) seek(d *drive.Driver, outline watch.Outline, target drive.Position, effect *watch.Effect) error {
 	// Without a watcher, a LOAD runs at once.
 	d.Sessions().Watch(nil)
 	step := outline.StepAt(target)
@@ -199,10 +196,10 @@ func (r *reload) seek(d *drive.Driver, outline watch.Outline, target player.Posi
 		if isBlocked {
 			r.stoppedBefore = effect
 		} else if target.IsInside {
-			seekerOf(d).SeekEvent(target)
+			d.Player().SeekEvent(target)
 		}
 	}
-	r.reached = seekerOf(d).Position()
+	r.reached = d.Player().Position()
 	r.hasFailedEarly = d.Failed() != nil && outline.StepAt(r.reached) < outline.StepAt(target)
 	return err
 }
@@ -219,18 +216,12 @@ func firstChangedStep[T comparable](old, edited []T) int {
 
 // replaceDriver makes the model show another run. It keeps what the user is typing, and has selected.
 func (m *model) replaceDriver(d *drive.Driver) {
-	m.driver = d
+	m.runState = newRunState(m, d)
 	m.world.Sessions = d.Sessions()
 	d.Player().HoldClock(m.isClockHeld)
-	// The detectors could return to a place in the old run.
-	m.singleKeys.detector.reset()
-	m.sessionName.reset()
 	// The other overlays have a copy of a part of the old run.
 	keptKinds := []screen.Kind{screen.HelpKeys, screen.AllScript, screen.AllResults}
 	*m.overlays = slices.DeleteFunc(*m.overlays, func(o screen.Overlay) bool { return !slices.Contains(keptKinds, o.Kind) })
-	m.singleKeys.killDialog.close()
-	m.quitDialog.isOpen = false
-	m.notice = ""
 }
 
 func (r *reloader) describeChange() string {

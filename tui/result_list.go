@@ -10,7 +10,6 @@ import (
 	"conclave/repl/session"
 	"conclave/repl/session/live"
 	"conclave/tui/internal/drive"
-	"conclave/tui/internal/player"
 	"conclave/tui/internal/resultlog"
 	"conclave/tui/internal/screen"
 	"conclave/util/text/phrase"
@@ -78,7 +77,7 @@ func (l *resultList) update() tea.Cmd {
 	m := l.m
 	if l.served == nil && !m.isDriverAhead() {
 		previous := l.log
-		l.log = m.driver.Player().(player.ResultLister).Results()
+		l.log = m.driver.Player().Results()
 		if o := l.overlay(); o != nil && l.log != previous {
 			screen.SetResults(o, l.log, m.scene)
 		}
@@ -194,7 +193,7 @@ func (l *resultList) checkTrace(row *resultlog.Row) bool {
 	case row.IsOfOldCluster || isReset:
 		sentences = []string{"The trace no longer has " + name + ", because the cluster has been replaced."}
 	default:
-		sentences = m.driver.Player().(player.ResultLister).DescribeIfLost(row.TxnID)
+		sentences = m.driver.Player().DescribeIfLost(row.TxnID)
 	}
 	if sentences == nil {
 		return true
@@ -219,8 +218,7 @@ func (l *resultList) showText(row *resultlog.Row, more []string) {
 
 // servedResults collects the results of a server's clients. The server's lock guards it.
 type servedResults struct {
-	formatter player.ResultLister
-	log       resultlog.Log
+	log resultlog.Log
 	// sessions has produced the latest result, and listedSessions the latest of the open list. RESET
 	// replaces the server's sessions.
 	sessions, listedSessions *session.Sessions
@@ -229,8 +227,7 @@ type servedResults struct {
 // observeServer makes the list show the results of a server. The caller holds the server's lock.
 func (l *resultList) observeServer(server *live.Server) {
 	if source, hasResults := server.Cluster.(live.ResultSource); hasResults {
-		// The model's driver would keep its cluster in memory after a RESET.
-		l.served = &servedResults{formatter: new(drive.Driver).Player().(player.ResultLister)}
+		l.served = &servedResults{}
 		source.ObserveResults(l.served.add)
 	}
 }
@@ -244,17 +241,16 @@ func (s *servedResults) add(sess *session.Sessions, r *session.Result, mayKeep b
 		s.log = s.log.StartCluster(journalLen)
 	}
 	if mayKeep {
-		s.log = s.log.Add(&unformattedResult{r, s.formatter}, journalLen)
+		s.log = s.log.Add(&unformattedResult{r}, journalLen)
 		return
 	}
-	row := s.formatter.FormatResult(r)
+	row := drive.FormatResult(r)
 	s.log = s.log.Add(&row, journalLen)
 }
 
 // unformattedResult is a resultlog.Source. Formatting every result would slow a busy server down.
 type unformattedResult struct {
-	result    *session.Result
-	formatter player.ResultLister
+	result *session.Result
 }
 
-func (u *unformattedResult) Row() resultlog.Row { return u.formatter.FormatResult(u.result) }
+func (u *unformattedResult) Row() resultlog.Row { return drive.FormatResult(u.result) }

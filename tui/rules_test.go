@@ -272,7 +272,7 @@ var toneNames = map[diagram.Tone]string{
 }
 
 func (f facts) addInput(m *model) {
-	command, prompt := m.ui.Command, &m.uiState.Prompt
+	command, prompt := m.ui.Command, &m.ui.State.Prompt
 	f["line"] = textIf(command.Open,
 		command.Text[:command.Cursor]+"^"+command.Text[command.Cursor:])
 	f["candidates"] = strings.Join(command.Candidates, " | ")

@@ -102,9 +102,9 @@ func Run(w *World) (*session.Failure, error) {
 	}
 	w.output = &sharedOutput{File: w.Out}
 	m, root := newProgramModel(w)
-	m.uiState.IsASCII = w.symbols == asciiSymbols
+	m.ui.State.IsASCII = w.symbols == asciiSymbols
 	root = &terminalModel{
-		inner: root, state: m.uiState, query: func() { w.queryTerminal(p) },
+		inner: root, state: &m.ui.State, query: func() { w.queryTerminal(p) },
 		isNative: w.Terminal != nil && webpage.Current == nil,
 	}
 	options := []tea.ProgramOption{

@@ -13,10 +13,10 @@ import (
 // saveScreenshot writes the screen as text and as SVG to new files in the current directory.
 func (m *model) saveScreenshot() {
 	// The files are the same on every terminal.
-	wasASCII := m.uiState.IsASCII
-	m.uiState.IsASCII = false
+	wasASCII := m.ui.State.IsASCII
+	m.ui.State.IsASCII = false
 	c := screen.Paint(m.displayedScene(), &m.ui, m.w, m.h, m.styles)
-	m.uiState.IsASCII = wasASCII
+	m.ui.State.IsASCII = wasASCII
 	base, err := unusedFileName()
 	if err == nil {
 		err = userfile.Create(base+".txt", []byte(c.Text()+"\n"))

@@ -23,7 +23,7 @@ func (m *model) focusedNode() *scene.Node {
 // selectedCard returns the index of the node whose card is selected, or -1. The first card has the
 // focus from the start, but is selected only once the user chooses it.
 func (m *model) selectedCard() int {
-	if m.uiState.IsCardSelected() && m.focusedNode() != nil {
+	if m.ui.State.IsCardSelected() && m.focusedNode() != nil {
 		return m.ui.Focus.Item
 	}
 	return -1
@@ -31,12 +31,12 @@ func (m *model) selectedCard() int {
 
 func (m *model) selectNode(i int) {
 	m.ui.Focus = screen.Focus{Panel: screen.Cards, Item: i}
-	m.uiState.SelectCard(true)
+	m.ui.State.SelectCard(true)
 }
 
 func (m *model) selectNodeNamed(name string) {
 	// If there is no such node, the focused card is selected.
-	m.uiState.SelectCard(true)
+	m.ui.State.SelectCard(true)
 	hasName := func(n scene.Node) bool { return n.Name == name }
 	if i := slices.IndexFunc(m.scene.Nodes, hasName); i >= 0 {
 		m.selectNode(i)
@@ -45,7 +45,7 @@ func (m *model) selectNodeNamed(name string) {
 
 func (m *model) clearSelection() {
 	m.ui.Focus = defaultFocus
-	m.uiState.SelectCard(false)
+	m.ui.State.SelectCard(false)
 }
 
 // uncoverPicture closes the list of the script or of the sessions, which would hide the next
@@ -76,7 +76,7 @@ func (m *model) uncoverNewTable(previous *scene.Scene) {
 func (m *model) enlargeCard() {
 	m.overlays.close()
 	m.selectNode(max(m.selectedCard(), 0))
-	m.uiState.EnlargeCard()
+	m.ui.State.EnlargeCard()
 }
 
 // A scene has only as much of a node as a card can show. The selected card can be scrolled, so it
@@ -96,7 +96,7 @@ func (m *model) fetchRowsOfSelectedCard() {
 	i := m.selectedCard()
 	if hasSelectionChanged := i != m.extendedCard.node; hasSelectionChanged {
 		m.extendedCard = extendedCard{node: i}
-		m.uiState.UnscrollCard()
+		m.ui.State.UnscrollCard()
 	}
 	isExtended := m.extendedCard.scene == m.scene
 	// A driver that is ahead is busy, or has newer rows than the scene.

@@ -243,15 +243,14 @@ func (s *servedModel) View() string {
 	if s.hasNewTerminal {
 		// The results of the dashboard's own statements would hide the rows of the connections.
 		shown.Step.Results = nil
-		shown.Step.Facts.ResultStatus = nil
 	}
-	s.dash.uiState.NumTerminals = s.numTerminals()
-	s.dash.uiState.Banner = ""
+	s.dash.ui.State.NumTerminals = s.numTerminals()
+	s.dash.ui.State.Banner = ""
 	if s.stop != nil {
-		s.dash.uiState.Banner = s.stop.warning()
+		s.dash.ui.State.Banner = s.stop.warning()
 	}
 	joinHelp := append([]string{"Connect to " + s.server.URL}, s.invitation...)
-	s.dash.uiState.JoinHelp = joinHelp
+	s.dash.ui.State.JoinHelp = joinHelp
 	if len(s.connections) == 0 {
 		shown.Caption = joinHelp
 	}
@@ -264,7 +263,7 @@ func (s *servedModel) View() string {
 	}
 	s.dash.ui.Hints = s.dash.hints()
 	if s.hasBegun { // the prompt learns only of its own statements
-		s.dash.uiState.Prompt.HidesExample = true
+		s.dash.ui.State.Prompt.HidesExample = true
 	}
 	return screen.Screen(shown, &s.dash.ui, s.dash.w, s.dash.h, s.dash.styles)
 }

@@ -36,7 +36,7 @@ func (c *stopCountdown) cancel() {
 	m := c.server.dash
 	c.server.stop = nil
 	// The q must not become the first letter of a statement.
-	m.singleKeys.detector.reset()
+	m.detector.reset()
 	m.sessionName.reset()
 }
 

@@ -15,21 +15,19 @@ import (
 // singleKeys has the modes that apply while no text field is open, so that each letter is a
 // shortcut.
 type singleKeys struct {
-	m          *model
-	killDialog killDialog
-	detector   statementDetector // notices that the letters spell a statement
+	m *model
 }
 
 // modes returns its modes, from the top of the stack down.
 func (k *singleKeys) modes() modeStack {
 	m, shortcuts := k.m, k.shortcutModes()
 	stack := modeStack{
-		k.killDialog.mode(), m.answerInput.typedAnswerMode(), m.answerInput.questionMode(),
+		k.m.killDialog.mode(), m.answerInput.typedAnswerMode(), m.answerInput.questionMode(),
 	}
 	if m.server != nil {
 		stack = append(stack, m.server.mode())
 	}
-	return append(append(stack, k.detector.mode(shortcuts)), shortcuts...)
+	return append(append(stack, k.m.detector.mode(shortcuts)), shortcuts...)
 }
 
 // shortcutModes returns the modes whose letters the detector sees first, and may later undo.
@@ -247,8 +245,8 @@ func (k *singleKeys) generalMode() mode {
 		// The sessionNameDetector takes a name. Without the first colon, the q of q1 would quit.
 		helpRow("name:", onlyIf(isLocal, "session; or :q1: GET x")),
 		// This row hides the account's numbered steps, which e shows.
-		{keys: "esc", when: func() bool { return m.uiState.ShowsSteps },
-			do: func() { m.uiState.ShowsSteps = false }, hint: "close"},
+		{keys: "esc", when: func() bool { return m.ui.State.ShowsSteps },
+			do: func() { m.ui.State.ShowsSteps = false }, hint: "close"},
 		{keys: "esc", when: m.canInterrupt, do: m.stop, hint: onlyIf(isBusy, "stop")},
 		{keys: "esc", when: func() bool { return m.prompt.isInUse }, cmd: m.prompt.reopen,
 			hint: onlyIf(returnsToPrompt, ifElse(showsTableOrEvents, "close", "prompt"))},
@@ -295,7 +293,7 @@ func (k *singleKeys) selectionMode() mode {
 		{keys: "shift+tab", do: func() { screen.Tab(m.scene, &m.ui, backward) }},
 		{keys: "left h", do: moves(-1, 0), label: "← →", help: "move; also h l"},
 		{keys: "right l", do: moves(1, 0)},
-		{keys: "K", do: k.killDialog.open, hint: onlyIf(isOnCard && !isOnDownNode, "kill"),
+		{keys: "K", do: k.m.killDialog.open, hint: onlyIf(isOnCard && !isOnDownNode, "kill"),
 			help: "crash the node"},
 		{keys: "R", cmd: onNode(recoverStatement), hint: onlyIf(isOnDownNode, "recover"),
 			help: "recover the node"},

@@ -28,6 +28,7 @@ var (
 		`counting|voted|decided|chose|presumes|learned|has|votes|open|on disk|disk|[A-Z]{3}|no record|pre|commit|abort|outcome|unknown|not |done|only|active|waits|heuristic|half|` +
 		`logs|asks|validating|one phase|no protocol|deciding|primary|secondary|buffered).*)`)
 	keyRow           = regexp.MustCompile(`^([a-z]{3}|[A-Z])=(.*)`)
+	intentRow        = regexp.MustCompile(`^([a-z]{3}|[A-Z]) uncommitted$`)
 	lockRow          = regexp.MustCompile(`^([A-Za-z, ]+?)(?: \+(\d+))?(?: \(?([SX]|read)(?:-locked|\))| (held))? by (T\d+(?:, T\d+)*)(?: \+(\d+))?(.*)`)
 	recordRow        = regexp.MustCompile(`^(?:(\d+) )?([●·○]) ([A-Z]+|overwritten)(?: +(` + txnName + `))?`)
 	versionItem      = regexp.MustCompile(`([^\s=]+)(?: committed)? (@\d+)`)
@@ -222,6 +223,8 @@ func (k *cardCheck) checkVersions() {
 		intent, shown := "", []string(nil)
 		if m := intentItem.FindStringSubmatch(rows[0]); m != nil {
 			intent = m[1]
+		} else if rows[0] == valueOmitted {
+			intent = k.omittedValue(key, intents[key], all[key])
 		}
 		for _, row := range rows {
 			chain, _, _ := strings.Cut(row, "…")
@@ -250,6 +253,25 @@ func (k *cardCheck) checkVersions() {
 	k.hidden["key"] = len(served)
 }
 
+// valueOmitted is the line of a key whose row, such as "bob uncommitted", has no room for the value.
+const valueOmitted = "uncommitted"
+
+// omittedValue returns the value that such a row stands for: the key's intent, or else its newest
+// version. It checks that there is one, and that it does not fit.
+func (k *cardCheck) omittedValue(key, intent string, versions []string) string {
+	value := intent
+	if value == "" && len(versions) > 0 {
+		value, _, _ = strings.Cut(versions[0], "@")
+	}
+	const frameWidth = 3 // two borders, and the column of the marks
+	if value == "" {
+		k.failf("%s has no uncommitted value", key)
+	} else if phrase.Width(key+"="+value+" uncommitted") <= phrase.Width(k.border)-frameWidth {
+		k.failf("it omits the value %s of %s, which fits", value, key)
+	}
+	return value
+}
+
 // rowsByKey returns the unwrapped lines of each key, without the key's name.
 func (k *cardCheck) rowsByKey() map[string][]string {
 	rows, key := map[string][]string{}, ""
@@ -257,6 +279,9 @@ func (k *cardCheck) rowsByKey() map[string][]string {
 		if m := keyRow.FindStringSubmatch(row); m != nil {
 			key = m[1]
 			rows[key] = append(rows[key], m[2])
+		} else if m := intentRow.FindStringSubmatch(row); m != nil {
+			key = m[1]
+			rows[key] = append(rows[key], valueOmitted)
 		} else if key != "" {
 			rows[key][len(rows[key])-1] += " " + row
 		}

@@ -12,6 +12,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/protocol"
 	"conclave/engine/view"
+	"conclave/explain/sequence"
 	"conclave/repl/diagram"
 	"conclave/util/text/phrase"
 )
@@ -151,7 +152,7 @@ var firstWord = regexp.MustCompile(`[A-Za-z_]+`)
 // isNamed reports whether a label may stand for a message.
 func (f *fact) isNamed(label string) bool {
 	if f.firstWords == nil {
-		names, _ := diagram.MessageLabels(f.TraceView, phrase.Txn)
+		names := sequence.MessageLabels(f.TraceView, phrase.Txn)
 		name := protocol.MessageName(f.MessageType())
 		names = append(names, name, strings.Replace(name, "Entries", "", 1),
 			strings.TrimPrefix(name, "Request"))
@@ -263,7 +264,7 @@ func (s *search) onlyCrosses(i int, m match) bool {
 	for k, above := range s.chosen[:i-s.items[i].numBeside] {
 		isSentLater := s.items[k].from == m.Node && above.atFrom > m.Seq
 		isReceivedLater := s.items[k].to == m.Node && above.atTo > m.Seq
-		_, tone := diagram.MessageLabels(above.TraceView, phrase.Txn)
+		tone := sequence.MessageEffect(above.TraceView).Tone()
 		isBroadcast := above.Node == m.Node && above.MessageType() == m.MessageType() &&
 			above.Time == m.Time
 		commutes := above.Message != 0 && (tone == diagram.Doubt || isBroadcast)

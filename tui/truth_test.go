@@ -121,6 +121,23 @@ func TestPicturesAfterAnEarlierCrashAreTrue(t *testing.T) {
 	}
 }
 
+// At 80 columns, the card of n2 has one row for its first intent, which has no room for the value.
+func TestPicturesOfAnIntentWithoutItsValueAreTrue(t *testing.T) {
+	t.Parallel()
+	s := newHarness(t, "", 80, 24)
+	for _, line := range []string{
+		"CLUSTER NODES 4; SET latency 2ms; SET sync 3ms", "STEP 2",
+		"AUTO OFF; a: MSET joe 1 kim 2 zoe 3; STEP 3",
+		"KILL n4 AT decision.applied; b: MSET zoe 1 sue 2 ann 3",
+	} {
+		s.m.driver.Enter(parseScript(t, line+"\n").Statements())
+		s.m.refreshScene()
+		s.checkPictures(line)
+	}
+	s.m.w, s.m.h = 80, 24
+	s.shows("joe uncommitted")
+}
+
 // A statement keeps the settings with which it began, even if they change while it waits.
 func TestHeaderAfterAWait(t *testing.T) {
 	t.Parallel()

@@ -4,7 +4,6 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"conclave/tui/internal/drive"
-	"conclave/tui/internal/player"
 )
 
 // In a script, a step forward runs again what a step back has undone. Without a script, a step back
@@ -21,7 +20,7 @@ func (m *model) stepUndoer() func(*drive.Driver) (bool, error) {
 	// A step forward may be pressed before the job returns.
 	m.mayRedo = true
 	return func(d *drive.Driver) (bool, error) {
-		undone, err := d.Player().(player.Undoer).UndoStep()
+		undone, err := d.Player().UndoStep()
 		if undone == "" {
 			return false, err
 		}
@@ -32,7 +31,7 @@ func (m *model) stepUndoer() func(*drive.Driver) (bool, error) {
 // redoStep restores what undoStep has last undone.
 func (m *model) redoStep() tea.Cmd {
 	return m.submit(func(d *drive.Driver) error {
-		undoer := d.Player().(player.Undoer)
+		undoer := d.Player()
 		if !undoer.CanRedo() {
 			// The key has overtaken a step back through a PLAY, which undoes no statement.
 			d.Player().Schedule().Forward()
@@ -49,6 +48,6 @@ func (m *model) redoStep() tea.Cmd {
 // updateMayRedo asks the driver, unless it is busy.
 func (m *model) updateMayRedo() {
 	if !m.jobs.isBusy {
-		m.mayRedo = m.driver.Player().(player.Undoer).CanRedo()
+		m.mayRedo = m.driver.Player().CanRedo()
 	}
 }

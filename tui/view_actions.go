@@ -124,9 +124,9 @@ func (m *model) explain() tea.Cmd {
 	hasWaitingSession := step.Waiting != nil
 	isAboutWait := focus.Panel == screen.Sessions || (hasWaitingSession && !hasTxnEnded)
 	saga := step.Facts.AnnouncedSaga
-	isAboutSaga := saga != "" && !m.uiState.ShowsSteps
+	isAboutSaga := saga != "" && !m.ui.State.ShowsSteps
 	if hasAccountSteps && !isAboutWait && !isAboutSaga {
-		m.uiState.ShowsSteps = !m.uiState.ShowsSteps
+		m.ui.State.ShowsSteps = !m.ui.State.ShowsSteps
 		return nil
 	}
 	hasTxnInDiagram := m.scene.Txn != 0

@@ -132,7 +132,7 @@ func (w *watchModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	default:
 		_, cmd = m.Update(msg)
 	}
-	m.uiState.FooterNotice = w.news
+	m.ui.State.FooterNotice = w.news
 	if w.files.reloader == nil {
 		return w, cmd
 	}

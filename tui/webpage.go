@@ -96,7 +96,7 @@ func (p *pageModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		p.page.IsRevisit = result.status.IsRevisit
 	}
 	p.dash.prompt.copyToScreen()
-	prompt := &p.dash.uiState.Prompt
+	prompt := &p.dash.ui.State.Prompt
 	// The panel has the fault buttons too. The screen keeps them only where they teach a single
 	// key, as in [K kill].
 	if p.dash.isEditing() {
@@ -115,7 +115,7 @@ var actionKeys = map[string]rune{"next": ' ', "back": 'B', "play": 'p', "return"
 // handleAction handles a button. Unlike a key, it has the same effect whatever is open or selected.
 func (p *pageModel) handleAction(action webpage.Action) tea.Cmd {
 	p.dash.notice = ""
-	p.dash.singleKeys.killDialog.close()
+	p.dash.killDialog.close()
 	switch action.Name {
 	case "quit":
 		return p.dash.quit()
@@ -171,7 +171,7 @@ func (p *pageModel) View() string {
 	if p.dash.w == 0 || p.dash.h == 0 || isTransferStarting {
 		return ""
 	}
-	p.dash.uiState.HidesCaption = p.showsScript()
+	p.dash.ui.State.HidesCaption = p.showsScript()
 	s := p.dash.displayedScene()
 	view := p.panelView(s)
 	p.page.Show(view)

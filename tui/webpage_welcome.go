@@ -13,7 +13,6 @@ import (
 	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/tui/internal/drive"
-	"conclave/tui/internal/player"
 	"conclave/tui/internal/scene"
 )
 
@@ -98,7 +97,7 @@ func (w *welcome) play(text string) tea.Cmd {
 	// The text is the program's own, so it has no syntax error.
 	stmts, _ := lang.ParseLine(text, firstLineNumber)
 	w.m.clearSelection()
-	return w.m.playLine(player.Line{Text: text, Stmts: stmts})
+	return w.m.playLine(drive.Line{Text: text, Stmts: stmts})
 }
 
 // afterUpdate pauses the transfer once both votes are in flight. It also runs the parts that are

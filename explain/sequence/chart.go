@@ -95,15 +95,6 @@ func (c *Chart) DecidingRecord(a *why.Account) map[string]uint64 {
 	return c.decisionLSNs
 }
 
-// Package diagram sets these variables when it is initialized, because its own functions would make Chart public API.
-var (
-	// OfDiagram returns the chart that a *diagram.Diagram shows, with whole keys.
-	OfDiagram func(diagram any) *Chart
-	// ToDiagram returns the *diagram.Diagram of a chart. Its items have whole keys, which are fitted only if the
-	// diagram is rendered.
-	ToDiagram func(c *Chart) any
-)
-
 // Of returns the chart of a transaction. nodes lists all nodes in order, and name gives the names of
 // transactions. If the trace has nothing of the transaction, the chart has no events.
 func Of(trace []engine.TraceView, nodes []string, txn uint64, name func(txn uint64) string) *Chart {

@@ -2,7 +2,6 @@ package sequence
 
 import (
 	"cmp"
-	"slices"
 
 	"conclave/engine"
 	"conclave/engine/view"
@@ -28,10 +27,6 @@ var Tones = [...]cells.Tone{
 
 // Tone returns the colour in which an event with this effect is drawn.
 func (e Effect) Tone() cells.Tone { return Tones[e] }
-
-// EffectOfTone returns the effect that a tone stands for in a diagram or a scene that another program has built,
-// and that therefore has nothing else.
-func EffectOfTone(tone cells.Tone) Effect { return Effect(max(slices.Index(Tones[:], tone), 0)) }
 
 // MessageEffect returns the effect of the message of a trace event, if it arrives.
 func MessageEffect(v *engine.TraceView) Effect {

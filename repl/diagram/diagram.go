@@ -22,7 +22,8 @@ type Diagram struct {
 	Rows         []Row
 	Notes        []string // sentences that say what is not drawn
 
-	chart *sequence.Chart // that the rows show; nil if a caller has built them
+	// chart is what the rows show. It is nil in a lab report, which has no trace and builds its own rows.
+	chart *sequence.Chart
 	// hasWholeKeys means that an item has a long key that is not fitted yet.
 	hasWholeKeys bool
 }
@@ -38,21 +39,8 @@ func (d *Diagram) fitted() *Diagram {
 // isOfTxn reports whether the diagram comes from a trace, and is not that of a Raft group.
 func (d *Diagram) isOfTxn() bool { return d.chart != nil && d.chart.Summary == "" }
 
-// Origin holds the sequence numbers of the trace events that an item shows.
-type Origin struct {
-	Seq    uint64 // of a mark, or of a message's send
-	EndSeq uint64 // of the message's arrival, loss or refusal; 0 if the trace has none
-}
-
-// Origin returns the origin of Rows[row].Items[item], by which the diagrams of several transactions can
-// be merged. In a diagram that was not built from a trace, every item has its row's sequence number.
-func (d *Diagram) Origin(row, item int) Origin {
-	r := &d.Rows[row]
-	if item >= len(r.Items) || r.Items[item].origin.Seq == 0 {
-		return Origin{Seq: r.Seq, EndSeq: r.Seq}
-	}
-	return r.Items[item].origin
-}
+// Chart returns the chart that the rows show, with whole keys. It is nil in the diagram of a lab report.
+func (d *Diagram) Chart() *sequence.Chart { return d.chart }
 
 // items yields each item with the index of its row.
 func (d *Diagram) items(yield func(row int, item *Item) bool) {
@@ -97,18 +85,21 @@ type Item struct {
 	Tone     Tone
 	Other    int // for Leaves, the row of first arrival; for Arrives, the row of sending; or -1
 
-	// The remaining fields say what the labels describe, so that no program has to read those.
+	// The remaining fields say what the labels describe, so that no code has to parse those.
 	Subject Subject
 	// Type is the kind of a message, the type of a record, or the crash point of a crash or of a
 	// new backup coordinator (see package view).
 	Type string
 	// Status is the vote, outcome or state that a message reports.
 	Status string
-	// Cause is the Origin.Seq of the request that a reply answers, or of the write of a record; or 0.
-	Cause uint64
+	// Cause is the sequence number of the request that a reply answers, or of the write of a record; or 0.
+	Cause  uint64
+	Effect sequence.Effect
 
-	origin Origin    // zero if a caller has built the item
-	traced itemFacts // see Item.facts
+	IsUnforced    bool // it is a synced record for which nothing has waited
+	IsRepeatCount bool // it is an Across that counts repeated messages
+	IsMajority    bool // it notes that a Raft entry is on a majority of the replicas
+	HasLongKey    bool // some of its labels differ only in the width of their keys
 }
 
 // Subject is what an item is about.
@@ -132,11 +123,6 @@ func (i *Item) IsInquiry() bool {
 	return i.Subject == SubjectInquiry || i.Subject == SubjectRecoveryInquiry
 }
 
-// IsLike reports whether two items have the same subject, type and status, as the messages of a broadcast do.
-func (i *Item) IsLike(other *Item) bool {
-	return i.Subject == other.Subject && i.Type == other.Type && i.Status == other.Status
-}
-
 // Kind is the kind of an item.
 type Kind uint8
 
@@ -145,31 +131,21 @@ const (
 	Arrow       Kind = iota + 1 // a message that is sent and arrives in this row
 	Leaves                      // a message is sent, and arrives in a later row
 	Arrives                     // such a message arrives
-	UnderWay                    // a message in flight at the end of the trace, or when its receiver crashes
+	InFlight                    // a message in flight at the end of the trace, or when its receiver crashes
 	Lost                        // a message that is lost
 	Refused                     // a message that is refused because its receiver is down
 	LocalResult                 // the client gets a result that no node sent
 
-	Itself   // a node's message to itself
-	Word     // a text note with no symbol
-	Written  // a log record is written but not yet synced
-	Synced   // a log record is synced; it is Dim if it is not forced
-	Gone     // a log record or a message in flight was lost in a crash
-	Point    // the commit point
-	Crash    // the node crashes
-	Recovery // the node restarts
-	Blocked  // no reachable node knows the outcome
-	Again    // spans all columns: repeated messages if it is Dim, and otherwise a partition or its end
-)
-
-// The standard names of some released kinds, which this package uses.
-const (
-	kindInFlight    = UnderWay
-	kindSelfMessage = Itself
-	kindNote        = Word
-	kindRecordLost  = Gone
-	kindCommitPoint = Point
-	kindAcross      = Again
+	SelfMessage // a node's message to itself
+	Note        // a text note with no symbol
+	Written     // a log record is written but not yet synced
+	Synced      // a log record is synced
+	RecordLost  // a log record or a message in flight was lost in a crash
+	CommitPoint // the commit point
+	Crash       // the node crashes
+	Recovery    // the node restarts
+	Blocked     // no reachable node knows the outcome
+	Across      // spans all columns: a count of repeated messages, a partition or its end
 )
 
 // isArrow reports whether the item goes from one column to another.
@@ -177,7 +153,7 @@ func (k Kind) isArrow() bool { return k <= LocalResult }
 
 // isSelfMessage reports whether the item is a message from a column to itself.
 func (i *Item) isSelfMessage() bool {
-	return i.Kind == kindSelfMessage || i.Kind.isArrow() && i.From == i.To
+	return i.Kind == SelfMessage || i.Kind.isArrow() && i.From == i.To
 }
 
 // fate returns the label suffix for a message that did not arrive, or "".
@@ -190,14 +166,13 @@ func (i *Item) fate() string {
 		return ", node down"
 	case Lost:
 		return ", lost"
-	case kindInFlight:
+	case InFlight:
 		return ", in flight"
 	}
 	return ""
 }
 
-// Tone is the semantic colour of an item. It never carries information that the label lacks, except in an
-// item that a caller has built: there, Dim also selects the symbol of a Synced or Again item.
+// Tone is the semantic colour of an item. Nothing but colour depends on it.
 type Tone = cells.Tone
 
 // The tones.
@@ -241,8 +216,9 @@ func layOut(c *sequence.Chart) *Diagram {
 	return d
 }
 
-// layOutWhole is like layOut, but fits the long keys only once the diagram is rendered.
-func layOutWhole(c *sequence.Chart) *Diagram {
+// OfChart returns the diagram of a chart. Its items have whole keys, which are fitted only once the diagram is
+// rendered.
+func OfChart(c *sequence.Chart) *Diagram {
 	d := newDiagram(c)
 	d.hasWholeKeys = len(c.LongKeys()) > 0
 	return d

@@ -24,28 +24,28 @@ func (d *Diagram) joined(keepsDelays bool) *Diagram {
 		if send == nil || (keepsDelays && rows[send.Other].Time != rows[i].Time) {
 			continue
 		}
-		JoinAtArrival(rows, i)
-		joinUnless(rows, i, i, func(e, send *sequence.Event) bool {
-			// A message that decides nothing may pass what its receiver sends at the same time.
-			isSentByReceiver := e.Kind == sequence.Message && e.From == send.To
-			mayCross := isSentByReceiver && send.Effect == sequence.Undecided && e.Time == send.Time
-			return e.Touches(send.To) && !mayCross
-		})
+		joinAtArrival(rows, i)
+		joinAtSend(rows, i)
 	}
 	drawn := *d
 	drawn.Rows = rows
 	return &drawn
 }
 
-// JoinAtSend moves the arrival of the message that Leaves in rows[i] up to that row, unless something happens
+// joinAtSend moves the arrival of the message that Leaves in rows[i] up to that row, unless something happens
 // on its receiver in between. The message becomes an Arrow, and its other row is left without items. If no
 // message Leaves in rows[i], nothing changes.
-func JoinAtSend(rows []Row, i int) {
-	joinUnless(rows, i, i, func(e, send *sequence.Event) bool { return e.Touches(send.To) })
+func joinAtSend(rows []Row, i int) {
+	joinUnless(rows, i, i, func(e, send *sequence.Event) bool {
+		// A message that decides nothing may pass what its receiver sends at the same time.
+		isSentByReceiver := e.Kind == sequence.Message && e.From == send.To
+		mayCross := isSentByReceiver && send.Effect == sequence.Undecided && e.Time == send.Time
+		return e.Touches(send.To) && !mayCross
+	})
 }
 
-// JoinAtArrival is like JoinAtSend, but moves the send down to the arrival, unless its being in flight matters.
-func JoinAtArrival(rows []Row, i int) {
+// joinAtArrival is like joinAtSend, but moves the send down to the arrival, unless its being in flight matters.
+func joinAtArrival(rows []Row, i int) {
 	if send := rows[i].unjoinedSend(); send != nil {
 		joinUnless(rows, i, send.Other, (*sequence.Event).MustFollow)
 	}
@@ -60,11 +60,14 @@ func joinUnless(rows []Row, i, at int, isInTheWay func(e, send *sequence.Event) 
 	between := Diagram{Rows: rows[i+1 : send.Other]}
 	sent := send.event(rows[i].Time)
 	for k, item := range between.items {
+		if item.Kind == Across {
+			return
+		}
 		e := item.event(between.Rows[k].Time)
 		if item.Kind == Arrow && item.Other >= 0 && at != i { // it has been joined, and has the time of its send
 			e.Time = time.Duration(rows[item.Other].Time)
 		}
-		if item.Kind == kindAcross || isInTheWay(&e, &sent) {
+		if isInTheWay(&e, &sent) {
 			return
 		}
 	}

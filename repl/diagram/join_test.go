@@ -1,6 +1,10 @@
 package diagram
 
-import "testing"
+import (
+	"testing"
+
+	"conclave/explain/sequence"
+)
 
 // Column 1 sends PREPARE to column 2, and one item lies between the send and the arrival.
 func TestJoin(t *testing.T) {
@@ -11,12 +15,12 @@ func TestJoin(t *testing.T) {
 		"record of a third node":  {Item{Kind: Synced, From: 3, To: 3}, true, true},
 		"crash of the sender":     {Item{Kind: Crash, From: 1, To: 1}, true, false},
 		"record of the receiver":  {Item{Kind: Synced, From: 2, To: 2}, false, true},
-		"timeout of the receiver": {Item{Kind: Word, From: 2, To: 2, Tone: Bad}, false, false},
-		"partition":               {Item{Kind: Again, Tone: Bad}, false, false},
+		"timeout of the receiver": {Item{Kind: Note, From: 2, To: 2, Effect: sequence.Failure}, false, false},
+		"partition":               {Item{Kind: Across, Effect: sequence.Failure}, false, false},
 		"rest of the broadcast":   {Item{Kind: Arrow, From: 1, To: 3, Type: "PREPARE"}, true, true},
 		"other message":           {Item{Kind: Arrow, From: 1, To: 3, Type: "ABORT"}, true, false},
-		"inquiry":                 {Item{Kind: Arrow, From: 3, To: 1, Tone: Doubt}, true, true},
-		"election":                {Item{Kind: Arrow, From: 3, To: 1, Tone: Doubt, Subject: SubjectCluster}, true, false},
+		"inquiry":                 {Item{Kind: Arrow, From: 3, To: 1, Effect: sequence.Undecided}, true, true},
+		"election":                {Item{Kind: Arrow, From: 3, To: 1, Effect: sequence.Undecided, Subject: SubjectCluster}, true, false},
 	} {
 		joins := func(join func([]Row, int), kept, emptied int) bool {
 			rows := []Row{
@@ -27,10 +31,10 @@ func TestJoin(t *testing.T) {
 			join(rows, 0)
 			return rows[emptied].Items == nil && rows[kept].Items[0].Kind == Arrow
 		}
-		if got := joins(JoinAtSend, 0, 2); got != c.atSend {
+		if got := joins(joinAtSend, 0, 2); got != c.atSend {
 			t.Errorf("%s: joined at the send is %v", name, got)
 		}
-		if got := joins(JoinAtArrival, 2, 0); got != c.atArrival {
+		if got := joins(joinAtArrival, 2, 0); got != c.atArrival {
 			t.Errorf("%s: joined at the arrival is %v", name, got)
 		}
 	}

@@ -19,7 +19,7 @@ func TestKeysAreFittedOnlyWhenDrawn(t *testing.T) {
 		tc.run(x, engine.Op{Kind: engine.OpGet, Key: key})
 	}
 	fitted := tc.draw(x.ID())
-	whole := sequence.ToDiagram(sequence.Of(tc.Trace(0), tc.NodeNames(), x.ID(), phrase.Txn)).(*diagram.Diagram)
+	whole := diagram.OfChart(sequence.Of(tc.Trace(0), tc.NodeNames(), x.ID(), phrase.Txn))
 
 	numLabels := func(d *diagram.Diagram) (n int) {
 		for _, row := range d.Rows {

@@ -92,20 +92,20 @@ func (m *mermaid) item(row int, item *Item) {
 			label += ", sent above"
 		}
 		m.arrow(item, arrow, label)
-	case Arrow, kindSelfMessage:
+	case Arrow, SelfMessage:
 		m.arrow(item, "->>", label)
 	case LocalResult:
 		m.noteOver(0, "result: "+label)
 	case Lost, Refused:
 		m.arrow(item, "-x", label)
-	case kindInFlight:
+	case InFlight:
 		m.arrow(item, "--)", label)
-	case kindAcross:
+	case Across:
 		m.line("    Note over %s,%s: %s", m.id(0), m.id(len(m.Columns)-1), mermaidText(label))
-	case kindCommitPoint:
+	case CommitPoint:
 		m.line("    Note over %s,%s: %s", m.id(0), m.id(len(m.Columns)-1), mermaidText("★ "+label))
 	default:
-		if item.facts().isUnforced {
+		if item.IsUnforced {
 			label += ", not forced"
 		} else if symbol := markSymbols[item.Kind]; symbol != "" {
 			label = symbol + " " + label

@@ -180,8 +180,8 @@ func checkItem(t *testing.T, d *diagram.Diagram, row int, item *diagram.Item, se
 		t.Errorf("%s: no label", where)
 	}
 	switch item.Kind {
-	case diagram.Arrow, diagram.Leaves, diagram.UnderWay, diagram.Lost, diagram.Refused,
-		diagram.Itself:
+	case diagram.Arrow, diagram.Leaves, diagram.InFlight, diagram.Lost, diagram.Refused,
+		diagram.SelfMessage:
 		if item.Kind == diagram.Arrow && (from == diagram.Client || to == diagram.Client) {
 			break
 		}
@@ -198,7 +198,7 @@ func checkItem(t *testing.T, d *diagram.Diagram, row int, item *diagram.Item, se
 	}
 	dead := d.Rows[row].Lives[item.From] == diagram.Down
 	switch item.Kind {
-	case diagram.Crash, diagram.LocalResult, diagram.Again, diagram.Arrives, diagram.Leaves, diagram.Gone:
+	case diagram.Crash, diagram.LocalResult, diagram.Across, diagram.Arrives, diagram.Leaves, diagram.RecordLost:
 	default:
 		if dead {
 			t.Errorf("%s: %s is down", where, from)

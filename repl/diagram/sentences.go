@@ -81,20 +81,20 @@ func (n *narrator) updateLife(column int, row *Row) string {
 
 // describe words an item.
 func (n *narrator) describe(item *Item) string {
-	if item.Kind.isArrow() || item.Kind == kindSelfMessage {
+	if item.Kind.isArrow() || item.Kind == SelfMessage {
 		return n.describeMessage(item)
 	}
 	node, label := n.Columns[item.From].Name, item.Labels[0]
 	switch {
 	case item.Kind == Written:
 		return node + " writes " + label + " to its log, not yet synced"
-	case item.Kind == Synced && item.facts().isUnforced:
+	case item.Kind == Synced && item.IsUnforced:
 		return node + " writes " + label + " to its log, not forced"
 	case item.Kind == Synced:
 		return node + " forces " + label + " to its log"
-	case item.facts().isMajority:
+	case item.IsMajority:
 		return "The entry of " + node + " is now on a majority of the replicas"
-	case item.Kind == kindCommitPoint:
+	case item.Kind == CommitPoint:
 		return node + " reaches the commit point"
 	case item.Kind == Crash && item.Type != "":
 		return node + " crashes at " + item.Type
@@ -106,7 +106,7 @@ func (n *narrator) describe(item *Item) string {
 		return node + " is blocked: no node that it can reach knows the outcome"
 	case item.Kind == Recovery, item.Subject == SubjectReplay, item.Subject == SubjectNewLeader:
 		return node + " " + label
-	case item.Kind == kindAcross:
+	case item.Kind == Across:
 		return label
 	}
 	return "On " + node + ": " + label
@@ -134,7 +134,7 @@ func (n *narrator) describeMessage(item *Item) string {
 			return fmt.Sprintf("%s It was sent in step %d, and arrives now", message, step)
 		}
 		return message + " It was sent earlier, and arrives now"
-	case kindInFlight:
+	case InFlight:
 		return message + " It is still in flight"
 	case Lost:
 		return message + " It is lost"

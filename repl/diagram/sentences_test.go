@@ -12,7 +12,7 @@ import (
 
 // fateWords has the words that follow the label of a message that does not simply arrive.
 var fateWords = map[diagram.Kind]string{
-	diagram.Lost: "It is lost.", diagram.Refused: "It does not arrive", diagram.UnderWay: "It is still in flight.",
+	diagram.Lost: "It is lost.", diagram.Refused: "It does not arrive", diagram.InFlight: "It is still in flight.",
 }
 
 // TestSentencesOfRandomRuns checks that the sentences alone tell each message with its ends and its fate, and

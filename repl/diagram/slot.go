@@ -89,7 +89,7 @@ func placeLoss(slots []*slot, i int) []*slot {
 	end := i + slices.Index(slots[i:], loss)
 	isInTheWay := func(s *slot) bool {
 		isOnSender := s.at == send.From || s.with == send.From
-		return isOnSender || kinds[s.Kind] == kindAcross || s.Kind == sequence.CommitPoint
+		return isOnSender || kinds[s.Kind] == Across || s.Kind == sequence.CommitPoint
 	}
 	if send.time == loss.time && !slices.ContainsFunc(slots[i+1:end], isInTheWay) {
 		send.Kind = sequence.Lost

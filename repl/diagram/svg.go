@@ -65,7 +65,7 @@ func (p *painter) label(item *Item) string {
 		limit = maxSentenceRunes
 	}
 	// A cut at the end of the label could remove the place at which two keys differ.
-	if item.facts().hasLongKey {
+	if item.HasLongKey {
 		limit += keyfit.Width
 		for _, narrower := range item.Labels[1:] {
 			if len(label) > limit {
@@ -83,7 +83,7 @@ func (p *painter) label(item *Item) string {
 func fontOf(item *Item) svg.Style {
 	f := svg.Style{Size: 13, Tone: item.Tone}
 	switch item.Kind {
-	case kindCommitPoint, Crash, Blocked, kindRecordLost, LocalResult:
+	case CommitPoint, Crash, Blocked, RecordLost, LocalResult:
 		f.Bold = true
 	}
 	return f
@@ -120,7 +120,7 @@ func (p *painter) layoutColumns() {
 		w := fontOf(item).Width(p.label(item))
 		c := p.labelColumn(item)
 		switch {
-		case item.Kind == kindAcross:
+		case item.Kind == Across:
 		case item.Kind.isArrow():
 			need[c] = max(need[c], w+44)
 		case !isSentence(item.Kind) || c == len(p.Columns)-1 || w <= maxColumnSentence:
@@ -222,7 +222,7 @@ func (p *painter) drawTimes() {
 // drawCommitPoint highlights the row of the commit point.
 func (p *painter) drawCommitPoint() {
 	for i, item := range p.items {
-		if item.Kind == kindCommitPoint {
+		if item.Kind == CommitPoint {
 			p.rect(margin, p.y[i]-13, p.width-2*margin, 26, 5, svg.Tint(Good), svg.Tint(Good))
 		}
 	}

@@ -13,7 +13,7 @@ import (
 // item draws one item of row i.
 func (p *painter) item(i int, item *Item) {
 	switch {
-	case item.Kind == kindAcross:
+	case item.Kind == Across:
 		p.drawAcross(i, item)
 	case item.Kind == LocalResult:
 		p.localResult(i, item)
@@ -34,19 +34,19 @@ func (p *painter) mark(i int, item *Item) {
 		p.circle(x, y, 6, svg.Background, colour)
 	case Synced:
 		radius := 6
-		if item.facts().isUnforced {
+		if item.IsUnforced {
 			radius = unforcedRadius
 		}
 		p.circle(x, y, radius, colour, colour)
 	case Crash:
 		p.cross(x, y, 8)
-	case kindRecordLost:
+	case RecordLost:
 		p.cross(x, y, 5)
 	case Recovery:
 		p.circle(x, y, 5, svg.Background, svg.Colour(Good))
 	case Blocked:
 		p.line(x-7, y, x+7, y, colour, 26, "")
-	case kindCommitPoint:
+	case CommitPoint:
 		p.circle(x, y, 3, colour, colour)
 	default: // a tick, because a dot is a log record
 		p.line(x, y, x+8, y, colour, 16, "")
@@ -82,7 +82,7 @@ func (p *painter) arrow(i int, item *Item) {
 		y1, y2 = p.y[sent], p.y[i]
 	case Lost:
 		x2 -= lostGap * cmp.Compare(x2, x1)
-	case kindInFlight:
+	case InFlight:
 		x2 = x1 + (x2-x1)*6/10
 		dashes = "5 4"
 	}
@@ -134,7 +134,7 @@ func (p *painter) selfMessage(i int, item *Item) {
 
 // drawAcross draws the row that stands in for repeated messages, or the rule of a network change.
 func (p *painter) drawAcross(i int, item *Item) {
-	y, isRepeats := p.y[i], item.facts().isRepeats
+	y, isRepeats := p.y[i], item.IsRepeatCount
 	if !isRepeats {
 		p.line(p.x[0], y, p.x[len(p.Columns)-1], y, svg.Colour(item.Tone), 16, "8 4")
 	}

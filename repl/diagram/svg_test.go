@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/explain/sequence"
 	"conclave/util/draw/svg"
 	"conclave/util/text/phrase"
 )
@@ -111,7 +112,7 @@ func TestLabels(t *testing.T) {
 		v := engine.TraceView{Txn: 4, Word: test.typ, Says: test.facts}
 		v.Payload.Group = test.facts.Who
 		v.Payload.Holders = view.ListOf[uint64](9, 2)
-		labels, tone := MessageLabels(&v, phrase.Txn)
+		labels, tone := sequence.MessageLabels(&v, phrase.Txn), sequence.MessageEffect(&v).Tone()
 		if labels[0] != test.want || tone != test.tone {
 			t.Errorf("%s %+v: %s in tone %v, want %s", test.typ, test.facts, labels[0], tone, test.want)
 		}

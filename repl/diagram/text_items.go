@@ -14,9 +14,9 @@ import (
 // draw draws one item on a line, and returns the further lines of a label that it has wrapped.
 func (t *textLayout) draw(c cells.Buffer, item *Item, row *Row, level int) (rest []labelLine) {
 	switch {
-	case item.Kind == kindAcross:
+	case item.Kind == Across:
 		t.drawAcross(c, item, row)
-	case item.Kind == kindSelfMessage, item.Kind.isArrow() && t.at(item.From) == t.at(item.To):
+	case item.Kind == SelfMessage, item.Kind.isArrow() && t.at(item.From) == t.at(item.To):
 		return t.mark(c, item, row, 0, joint(t.life(item.From, row), true))
 	case item.Kind.isArrow():
 		t.arrow(c, item, row)
@@ -28,11 +28,11 @@ func (t *textLayout) draw(c cells.Buffer, item *Item, row *Row, level int) (rest
 	return nil
 }
 
-var markSymbols = map[Kind]string{Written: "○", Synced: "●", kindRecordLost: "✗", Crash: "✗", Lost: "✗", Refused: "✗"}
+var markSymbols = map[Kind]string{Written: "○", Synced: "●", RecordLost: "✗", Crash: "✗", Lost: "✗", Refused: "✗"}
 
 // symbol returns the character with which the legend explains an item, or "".
 func (i *Item) symbol() string {
-	if i.facts().isUnforced {
+	if i.IsUnforced {
 		return "·"
 	}
 	return markSymbols[i.Kind]
@@ -179,7 +179,7 @@ func (t *textLayout) indent(item *Item) int {
 
 // isSentence reports whether a mark's label is a phrase that may extend across other lifelines.
 func isSentence(k Kind) bool {
-	return k == kindNote || k == Crash || k == kindRecordLost || k == kindCommitPoint || k == Recovery
+	return k == Note || k == Crash || k == RecordLost || k == CommitPoint || k == Recovery
 }
 
 // arrow draws an arrow between two lifelines.
@@ -188,7 +188,7 @@ func (t *textLayout) arrow(c cells.Buffer, item *Item, row *Row) {
 	right := from < to
 	lo, hi := min(from, to), max(from, to)
 	begin, end := lo+1, hi // the cells of the line
-	isDashed := item.Kind == Leaves || item.Kind == Arrives || item.Kind == kindInFlight
+	isDashed := item.Kind == Leaves || item.Kind == Arrives || item.Kind == InFlight
 	// Such a line does not touch its receiver or, in the row of an arrival, its sender.
 	hasGap := (isDashed || item.Kind == Lost) && end-begin >= 4
 	isGapAtRight := right != (item.Kind == Arrives)
@@ -223,7 +223,7 @@ func (t *textLayout) arrowhead(c cells.Buffer, item *Item, begin, end int, right
 		x, symbol = end-1, "▸"
 	}
 	switch item.Kind {
-	case Leaves, kindInFlight:
+	case Leaves, InFlight:
 	case Lost:
 		c.Put(x, "✗", Bad)
 	case Refused:
@@ -267,7 +267,7 @@ func (t *textLayout) placeLabel(c cells.Buffer, item *Item, begin, end int, righ
 		return
 	}
 	reach := t.labelSpace(begin, end, atLeft)
-	if item.fate() != "" && item.Kind != kindInFlight { // show the fate even across a lifeline
+	if item.fate() != "" && item.Kind != InFlight { // show the fate even across a lifeline
 		reach = end - begin
 	}
 	label, fits := fit(labels, reach-near-far)
@@ -333,7 +333,7 @@ func joint(life Life, right bool) string {
 func (t *textLayout) drawAcross(c cells.Buffer, item *Item, row *Row) {
 	x := t.x[0] + 2
 	free := t.width - x
-	if item.facts().isRepeats {
+	if item.IsRepeatCount {
 		for column := range t.Columns {
 			if t.life(column, row) == Up {
 				c.PutBackground(t.at(column), "⋮", Dim)

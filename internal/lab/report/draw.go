@@ -51,16 +51,16 @@ func draw(stage check.Stage, run []check.Step) *drawing {
 		column := s.Node + 1
 		for _, line := range s.Prints {
 			line = clean(line)
-			d.mark(diagram.Word, column, diagram.Dim, d.stage.Nodes()[s.Node]+" » "+line).print = line
+			d.mark(diagram.Note, column, diagram.Dim, d.stage.Nodes()[s.Node]+" » "+line).print = line
 		}
 		for _, e := range s.Effects {
 			d.addEffect(column, e)
 		}
 		hasInput := s.Event == check.Work || s.Event == check.Request || s.Event == check.Deliver
 		if s.Fails {
-			d.mark(diagram.Word, column, diagram.Bad, "step fails")
+			d.mark(diagram.Note, column, diagram.Bad, "step fails")
 		} else if s.IsNoOp && hasInput {
-			d.mark(diagram.Word, column, diagram.Dim, "state unchanged")
+			d.mark(diagram.Note, column, diagram.Dim, "state unchanged")
 		}
 		if s.Crashes {
 			text := "crashes"
@@ -73,7 +73,7 @@ func draw(stage check.Stage, run []check.Step) *drawing {
 	}
 	d.rows = fold(d.rows)
 	if extra := len(d.rows) - maxRows; extra > 1 {
-		gap := &row{Item: diagram.Item{Kind: diagram.Again, Labels: []string{fmt.Sprintf("%d rows are left out", extra)}}}
+		gap := &row{Item: diagram.Item{Kind: diagram.Across, Labels: []string{fmt.Sprintf("%d rows are left out", extra)}}}
 		d.rows = slices.Replace(d.rows, maxRows*2/3, maxRows*2/3+extra, gap)
 	}
 	return d
@@ -117,7 +117,7 @@ func (d *drawing) addEvent(s check.Step) {
 		if !s.OK {
 			text, tone = withTxn(d.stage, "work", s.Txn)+": not ok", diagram.Bad
 		}
-		d.mark(diagram.Word, column, tone, text)
+		d.mark(diagram.Note, column, tone, text)
 	case check.Request:
 		d.add(diagram.Arrow, 0, column, diagram.Plain, withTxn(d.stage, "request", s.Txn))
 	case check.Timeout:
@@ -125,13 +125,13 @@ func (d *drawing) addEvent(s check.Step) {
 		if s.IsEarly {
 			text = "early timeout"
 		}
-		d.mark(diagram.Word, column, diagram.Doubt, text)
+		d.mark(diagram.Note, column, diagram.Doubt, text)
 	case check.DelayNode:
-		d.mark(diagram.Again, 0, diagram.Doubt, "all messages from and to "+d.stage.Nodes()[s.Node]+" are delayed")
+		d.mark(diagram.Across, 0, diagram.Doubt, "all messages from and to "+d.stage.Nodes()[s.Node]+" are delayed")
 	case check.DelayRequest:
-		d.mark(diagram.Again, 0, diagram.Doubt, "the request is delayed")
+		d.mark(diagram.Across, 0, diagram.Doubt, "the request is delayed")
 	case check.EndDelay:
-		d.mark(diagram.Again, 0, diagram.Plain, "the delay ends")
+		d.mark(diagram.Across, 0, diagram.Plain, "the delay ends")
 	case check.Deliver, check.Lose:
 		i := slices.IndexFunc(d.inFlight, func(r *row) bool {
 			return r.From == s.From+1 && r.To == column && r.body == s.Body
@@ -160,8 +160,8 @@ func (d *drawing) deliver(sent *row) {
 	label := sent.Labels[0]
 	switch {
 	case sent.From == sent.To:
-		d.mark(diagram.Word, sent.To, diagram.Plain, "receives "+label)
-	case sent.Kind != diagram.UnderWay:
+		d.mark(diagram.Note, sent.To, diagram.Plain, "receives "+label)
+	case sent.Kind != diagram.InFlight:
 		again := d.add(diagram.Arrives, sent.From, sent.To, diagram.Doubt, label+" again")
 		again.Labels, again.other = append(again.Labels, label), sent
 	case d.isIdleAfter(sent, sent.From):
@@ -178,16 +178,16 @@ func (d *drawing) deliver(sent *row) {
 // lose draws the loss of a message. One that is lost because its receiver has crashed since it was
 // sent is no fault, so it is lost below the crash.
 func (d *drawing) lose(sent *row) {
-	isOnItsWay, text := sent.Kind == diagram.UnderWay, sent.Labels[0]+" lost"
+	isOnItsWay, text := sent.Kind == diagram.InFlight, sent.Labels[0]+" lost"
 	switch {
 	case isOnItsWay && !d.isDown[sent.To]:
 		sent.Kind, sent.Tone = diagram.Lost, diagram.Bad
 	case isOnItsWay && d.isIdleAfter(sent, sent.To):
 		sent.Kind, sent.Tone = diagram.Refused, diagram.Bad
 	case isOnItsWay:
-		sent.Kind, sent.other = diagram.Leaves, d.mark(diagram.Gone, sent.To, diagram.Bad, text+": node down")
+		sent.Kind, sent.other = diagram.Leaves, d.mark(diagram.RecordLost, sent.To, diagram.Bad, text+": node down")
 	default: // a duplicate, or a message of a node to itself
-		d.mark(diagram.Gone, sent.To, diagram.Bad, text)
+		d.mark(diagram.RecordLost, sent.To, diagram.Bad, text)
 	}
 }
 
@@ -196,9 +196,9 @@ func (d *drawing) addEffect(column int, e wire.Effect) {
 	case wire.Log:
 		d.mark(diagram.Synced, column, diagram.Plain, labelOf(d.stage, e.Value))
 	case wire.Send:
-		kind, to := diagram.UnderWay, slices.Index(d.stage.Nodes(), e.To)+1
+		kind, to := diagram.InFlight, slices.Index(d.stage.Nodes(), e.To)+1
 		if to == column {
-			kind = diagram.Itself
+			kind = diagram.SelfMessage
 		}
 		sent := d.add(kind, column, to, diagram.Plain, labelOf(d.stage, e.Value))
 		sent.body, d.inFlight = e.Value, append(d.inFlight, sent)
@@ -210,7 +210,7 @@ func (d *drawing) addEffect(column int, e wire.Effect) {
 		if column == 1 {
 			d.add(diagram.Arrow, column, 0, tone, withTxn(d.stage, outcome, e.Txn))
 		} else {
-			d.mark(diagram.Word, column, tone, withTxn(d.stage, verb, e.Txn))
+			d.mark(diagram.Note, column, tone, withTxn(d.stage, verb, e.Txn))
 		}
 	}
 }
@@ -247,7 +247,7 @@ func (d *drawing) lines() (lines []string) {
 	drawn, isDashed := d.diagram(""), false
 	for _, r := range drawn.Rows {
 		item := &r.Items[0]
-		if item.Kind == diagram.UnderWay {
+		if item.Kind == diagram.InFlight {
 			item.Kind = diagram.Leaves // which is the same, without a suffix that only sometimes fits
 		}
 		isDashed = isDashed || item.Kind == diagram.Leaves || item.Kind == diagram.Arrives

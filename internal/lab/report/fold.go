@@ -56,7 +56,8 @@ func fold(rows []*row) (folded []*row) {
 		}
 		label := fmt.Sprintf("%s %s more times", subject, phrase.Number(repeats))
 		folded = append(folded, rows[:period]...)
-		folded = append(folded, &row{Item: diagram.Item{Kind: diagram.Again, Tone: diagram.Dim, Labels: []string{label}}})
+		count := diagram.Item{Kind: diagram.Across, IsRepeatCount: true, Tone: diagram.Dim, Labels: []string{label}}
+		folded = append(folded, &row{Item: count})
 		rows = rows[period*(repeats+1):]
 	}
 	return folded

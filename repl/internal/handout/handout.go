@@ -199,7 +199,7 @@ func (w *recorder) drawAll() {
 
 // isEventful reports whether a diagram shows a wait or a failure.
 func isEventful(d *diagram.Diagram) bool {
-	return slices.ContainsFunc(sequence.OfDiagram(d).Events, func(e sequence.Event) bool {
+	return slices.ContainsFunc(d.Chart().Events, func(e sequence.Event) bool {
 		return e.Effect == sequence.Undecided || e.Effect == sequence.Failure || e.IsLostInCrash
 	})
 }

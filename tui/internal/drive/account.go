@@ -159,7 +159,7 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 	s.Step.IsEnding = alarm != nil && hasRunToEnd && isUncaptionedFocus
 	s.Step.Diagram = b.diagram(a.Txn)
 	if s.Step.Diagram != nil {
-		s.Step.Facts.DecidingLSN = sequence.OfDiagram(s.Step.Diagram).DecidingRecord(a)
+		s.Step.Facts.DecidingLSN = s.Step.Diagram.Chart().DecidingRecord(a)
 	}
 	if !b.accountReplacesCaption {
 		return

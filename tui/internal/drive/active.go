@@ -150,8 +150,8 @@ func (d *Driver) stepEvent() {
 	d.pending.noteNextStep()
 	if d.active.isPromptLineOrClock() {
 		// The clock does not begin with startStepwise.
-		linePlayer{d}.switchAutoOffForClock()
-		control = linePlayer{d}.nextControl()
+		Player{d}.switchAutoOffForClock()
+		control = Player{d}.nextControl()
 	}
 	// A control statement that runs no event shows that the active statement has ended, unless it
 	// only lets time pass or starts the next operation of a schedule.
@@ -185,7 +185,7 @@ func (d *Driver) completeIfIdle() {
 		d.scheduleStop.noteIfReached(d.sess)
 	}
 	if d.active.is(clockStmt) {
-		linePlayer{d}.stopClockIfDone()
+		Player{d}.stopClockIfDone()
 	} else if d.atBreakpoint() || (c.IsQuiescent() && !d.sess.Stepping()) || d.isOutlastedByElections() {
 		d.complete()
 	}
@@ -199,7 +199,7 @@ func (d *Driver) isOutlastedByElections() bool {
 
 // complete ends the active statement, and runs what follows it.
 func (d *Driver) complete() {
-	stmt, p := d.active, linePlayer{d}
+	stmt, p := d.active, Player{d}
 	switch stmt.kind {
 	case clockStmt:
 		p.stopClock()

@@ -10,7 +10,6 @@ import (
 	"conclave/engine"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/internal/player"
 	"conclave/tui/internal/scene"
 	"conclave/util/testutil/testsize"
 )
@@ -224,5 +223,5 @@ func typeAtPrompt(t *testing.T, d *Driver, line string) {
 	if errs != nil {
 		t.Fatal(line, errs[0])
 	}
-	d.Player().Enter(player.Line{Text: line, Stmts: stmts, Intervenes: d.Player().InFlight()})
+	d.Player().Enter(Line{Text: line, Stmts: stmts, Intervenes: d.Player().InFlight()})
 }

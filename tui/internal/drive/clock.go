@@ -12,7 +12,6 @@ import (
 	"conclave/engine/tooling"
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/internal/player"
 	"conclave/tui/internal/scene"
 )
 
@@ -48,11 +47,11 @@ type clockState struct {
 	groups []engine.GroupView
 }
 
-func (p linePlayer) isClockRunning() bool { return p.d.active.is(clockStmt) }
+func (p Player) isClockRunning() bool { return p.d.active.is(clockStmt) }
 
 // clockHasWork reports whether the clock has steps to run. Under the user's AUTO OFF or breakpoint,
 // it has none.
-func (p linePlayer) clockHasWork() bool {
+func (p Player) clockHasWork() bool {
 	d := p.d
 	if d.active != nil || !d.runsEventsAutomatically() {
 		return false
@@ -66,7 +65,7 @@ func (p linePlayer) clockHasWork() bool {
 // maybeStartClock starts the clock if the line has ended and has left it something to do. Each of
 // its steps is a control statement in the journal, so BACK and SAVE reproduce it. Starting the
 // clock journals nothing.
-func (p linePlayer) maybeStartClock() {
+func (p Player) maybeStartClock() {
 	d := p.d
 	isAllowed := d.clock.mayRun && !d.isClockHeld && !d.interrupted.Load()
 	if !isAllowed || !p.clockHasWork() {
@@ -81,13 +80,13 @@ func (p linePlayer) maybeStartClock() {
 
 // switchAutoOffForClock switches AUTO off while the clock runs, so that its events do not run by
 // themselves.
-func (p linePlayer) switchAutoOffForClock() {
+func (p Player) switchAutoOffForClock() {
 	if p.isClockRunning() && p.d.sess.Cluster().Auto() {
 		p.d.executeControl(lang.Auto{On: false})
 	}
 }
 
-func (p linePlayer) stopClock() {
+func (p Player) stopClock() {
 	if !p.isClockRunning() {
 		return
 	}
@@ -99,7 +98,7 @@ func (p linePlayer) stopClock() {
 }
 
 // stopClockIfDone stops the clock if nothing more can change, or at a breakpoint or a limit.
-func (p linePlayer) stopClockIfDone() {
+func (p Player) stopClockIfDone() {
 	d := p.d
 	isAtLimit := d.numEventsRun >= maxClockSteps ||
 		d.pending.stepsWithoutProgress >= maxStepsWithoutProgress
@@ -120,7 +119,7 @@ func (p linePlayer) stopClockIfDone() {
 }
 
 // prepareClockFor prepares the clock for a typed statement that changes the cluster.
-func (p linePlayer) prepareClockFor(st lang.Statement) {
+func (p Player) prepareClockFor(st lang.Statement) {
 	d := p.d
 	d.clock.hasSettled = false
 	category := categoryOf(st.Node)
@@ -140,18 +139,18 @@ func (p linePlayer) prepareClockFor(st lang.Statement) {
 
 // startsClock reports whether time runs after st. The rest of a script expects the timers to be
 // where it has left them, unless a fault has changed its run anyway.
-func (p linePlayer) startsClock(st lang.Statement) bool {
+func (p Player) startsClock(st lang.Statement) bool {
 	switch st.Node.(type) {
 	case lang.Step, lang.StepPoint, lang.StepTimer, lang.Deliver, lang.Load, lang.Source:
 		// These statements decide themselves how much time passes.
 		return false
 	}
 	hasScriptLeft := p.d.nextStmt != len(p.d.script.stmts)
-	return !hasScriptLeft || player.IsFault(st)
+	return !hasScriptLeft || IsFault(st)
 }
 
 // HoldClock stops the clock and keeps it from starting, or lets it run.
-func (p linePlayer) HoldClock(hold bool) {
+func (p Player) HoldClock(hold bool) {
 	p.d.isClockHeld = hold
 	// When the user lets the clock run, neither the last line nor an earlier Interrupt may keep it
 	// from starting.
@@ -164,7 +163,7 @@ func (p linePlayer) HoldClock(hold bool) {
 }
 
 // nextControl returns the control statement for the next step of what is playing.
-func (p linePlayer) nextControl() lang.Stmt {
+func (p Player) nextControl() lang.Stmt {
 	w := &p.d.pending
 	if next, ok := w.timerAfterExhausted(); ok {
 		// ADVANCE skips the rounds of the exhausted timers. It ends 1 ms early, so that the round
@@ -183,7 +182,7 @@ func (p linePlayer) nextControl() lang.Stmt {
 
 // stepSkippingTimerRetries runs one step, and then any repeated rounds, as one action. It stops
 // before the countdown of a timer that the user has not seen yet.
-func (p linePlayer) stepSkippingTimerRetries() {
+func (p Player) stepSkippingTimerRetries() {
 	d := p.d
 	d.pushUndo()
 	shown, _ := d.pending.countdown()

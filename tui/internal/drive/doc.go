@@ -85,7 +85,7 @@
 // goes back and runs the statement normally (the rerun), so that its results are those of the REPL.
 // Otherwise the control statements stay in the journal, and SAVE writes them. After the line, the
 // clock runs its timeouts and elections in the same way. The methods for all this are those of
-// linePlayer, which has no state apart from its driver.
+// Player, which has no state apart from its driver.
 //
 // # Going back
 //
@@ -102,10 +102,6 @@
 //
 // A sceneBuilder builds one scene, within the size limits of a Room; its field c is the cluster.
 // Driver.stepStart is the Seq of the latest step's first event, and Driver.pending has the
-// cluster's next events and timers. In a scene, Step describes the latest step, its facts are its
-// unexported part, and Words is a text for people. A statement's Node is its syntax tree. Packages
-// enginehook and sessionhook give access to what the public API lacks.
-//
-// This package serves only the dashboard, and new programs should not import it. Its exported names
-// are public API, and cannot change.
+// cluster's next events and timers. In a scene, Step describes the latest step, and Words is a text
+// for people. A statement's Node is its syntax tree.
 package drive

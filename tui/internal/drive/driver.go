@@ -12,7 +12,6 @@ import (
 	"conclave/repl/load"
 	"conclave/repl/result"
 	"conclave/repl/session"
-	"conclave/tui/internal/player"
 	"conclave/tui/internal/resultlog"
 )
 
@@ -35,7 +34,7 @@ type Driver struct {
 	omitsSourced bool
 	// typedText is the line that is being entered, for the result of a syntax error.
 	typedText string
-	// paste is that of the latest line; see player.Line.
+	// paste is that of the latest line; see Line.
 	paste     int
 	isPasting bool // a line of that paste is running
 	// pausesAtErrors is set while an action must end before it passes an error; see errorAhead.
@@ -198,7 +197,7 @@ func (d *Driver) execute(st lang.Statement, kind stmtKind) {
 	if hasTrait(st.Node, lang.Disks) {
 		clear(d.cache.downSummaries)
 	}
-	if player.ChangesCluster(st) {
+	if ChangesCluster(st) {
 		d.chart = nil
 	}
 	if !isNarration(st.Node) {
@@ -338,7 +337,7 @@ func (d *Driver) dropOutdated(r *session.Result) {
 		// The new cluster's logs are empty, so the table starts at its usual height.
 		d.layout = keptLayout{}
 	}
-	if r.Error == nil && player.NeedsIdleCluster(lang.Statement{Node: r.Stmt}) {
+	if r.Error == nil && NeedsIdleCluster(lang.Statement{Node: r.Stmt}) {
 		// A commit cannot be revisited after a new cluster, a LOAD or a SOURCE.
 		d.revisit.commit = typedCommit{}
 	}

@@ -77,11 +77,12 @@ func (in *inspection) checkAccount() {
 	steps := in.why(txn).account.Steps
 	tellsSchedule := slices.ContainsFunc(steps, func(s why.Step) bool { return s.OfOther != nil })
 	for i, s := range steps {
-		var want scene.StepStart
+		note := step.Facts.StepNotes[i]
+		var want scene.Event
 		// The wait of another transaction may count too.
 		isOwn := func(seq uint64) bool {
 			e := &in.trace[seq-1]
-			return e.Node != "" && (isOneOf(e.Txn, 0, txn) || seq == step.StepStarts[i].Seq)
+			return e.Node != "" && (isOneOf(e.Txn, 0, txn) || seq == note.Seq)
 		}
 		seq := find(s.Events, isOwn)
 		if seq == 0 && s.OfOther != nil {
@@ -91,7 +92,7 @@ func (in *inspection) checkAccount() {
 			e := &in.trace[seq-1]
 			shown := in.wantEvent(e)
 			usesStepText := tellsSchedule && (e.Txn != txn || e.EventKind() == engine.TraceReply)
-			want = scene.StepStart{Seq: seq, Time: shown.Time, Node: e.Node, Tone: shown.Tone}
+			want = scene.Event{Seq: seq, Time: shown.Time, Node: e.Node, Tone: shown.Tone}
 			want.Words = cmp.Or(
 				onlyIf(e.EventKind() == engine.TraceWait, "waits for "+literal(e.Key())),
 				onlyIf(e.Txn == txn && e.ReplyType() == "aborted", "reports the failure"),
@@ -99,7 +100,12 @@ func (in *inspection) checkAccount() {
 				shown.Words,
 			)
 		}
-		got := onlyIf(step.StepStarts[i].Node != "", step.StepStarts[i])
+		var got scene.Event
+		if note.From != "" && len(note.Labels) > 0 {
+			got = scene.Event{
+				Seq: note.Seq, Time: note.Time, Node: note.From, Words: note.Labels[0], Tone: note.Effect.Tone(),
+			}
+		}
 		in.equal("the start of a step of the account", got, want)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/protocol"
 	"conclave/engine/view"
+	"conclave/explain/sequence"
 	"conclave/repl/diagnosis"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/scene"
@@ -81,7 +82,7 @@ func (in *inspection) wantFinished(
 func wantLabels(
 	e *engine.TraceView, name func(uint64) string,
 ) (labels []string, tone diagram.Tone) {
-	all, tone := diagram.MessageLabels(e, name)
+	all, tone := sequence.MessageLabels(e, name), sequence.MessageEffect(e).Tone()
 	for i, label := range all {
 		hasName := isOneOf(e.MessageType(), "INQUIRE", "ASK", "WAITING") ||
 			(i == 0 && isOneOf(e.Txn, view.Items(e.Payload.Path)...))
@@ -202,29 +203,15 @@ func (in *inspection) checkEvents() {
 	for i := range trace {
 		if e := &trace[i]; i == 0 || e.Seq+1 >= in.s.NewFrom {
 			in.equal("an event", in.s.Events[i], in.wantEvent(e))
-			in.equal("an event for the diagram", in.s.Step.Trace[i], scene.TraceEvent{
-				Seq:     e.Seq,
-				Txn:     e.Txn,
-				Message: e.Message,
-				Time:    e.Time,
-				Kind:    e.EventKind(),
-				Node:    e.Node,
-				Peer:    e.Peer,
-				Item:    in.wantItem(e),
-				Entry:   scene.RaftEntry{Range: e.Range, Index: e.EntryIndex()},
-			})
+			in.equal("the kind of an event", in.s.Step.Trace[i], scene.TraceEvent{Seq: e.Seq, Kind: e.EventKind()})
+			in.checkElectionEvent(e)
 		}
 	}
 }
 
-func (in *inspection) wantItem(e *engine.TraceView) diagram.Item {
-	election := diagram.Item{
-		Kind:    diagram.Word,
-		Subject: diagram.SubjectOther,
-		Tone:    diagram.Doubt,
-		Type:    e.MessageType(),
-		Status:  e.Status(),
-	}
+// checkElectionEvent checks how the sequence diagram shows e, if that is a step of an election.
+func (in *inspection) checkElectionEvent(e *engine.TraceView) {
+	election := sequence.Event{Effect: sequence.Undecided, Type: e.MessageType()}
 	switch {
 	case e.EventKind() == engine.TraceCampaign:
 		election.Labels = []string{"campaigns for " + e.Payload.Group, "campaigns"}
@@ -234,18 +221,17 @@ func (in *inspection) wantItem(e *engine.TraceView) diagram.Item {
 		label := fmt.Sprint("LEADER of ", e.Payload.Group, ", term ", e.Term())
 		election.Labels = []string{label, "LEADER"}
 		election.Subject = diagram.SubjectNewLeader
-		election.Tone = diagram.Good
+		election.Effect = sequence.Success
 	case isOneOf(e.MessageType(), "PREVOTE", "PREBALLOT", "ELECT", "BALLOT", "TAKE_OVER"):
-		election.Labels, election.Tone = diagram.MessageLabels(e, phrase.Txn)
+		election.Labels = sequence.MessageLabels(e, phrase.Txn)
+		election.Effect = sequence.MessageEffect(e)
 		election.Subject = diagram.SubjectCluster
 	}
-	switch {
-	case election.Labels != nil && in.c.Replicas() > 1:
-		return election
-	case e.Message != 0:
-		return diagram.Item{Type: e.MessageType(), Status: e.Status()}
+	var got sequence.Event
+	if shown := sequence.ElectionEvent(e); shown != nil {
+		got = sequence.Event{Subject: shown.Subject, Effect: shown.Effect, Labels: shown.Labels, Type: shown.Type}
 	}
-	return diagram.FaultItem(e)
+	in.equal("a step of an election", got, onlyIf(election.Labels != nil, election))
 }
 
 func (in *inspection) checkReplicas() {

@@ -260,6 +260,12 @@ func (in *inspection) checkPictures() {
 		finished := in.wantFinished(in.s.NewFrom, func(e *engine.TraceView) bool {
 			return e.Range == table.Range
 		})
+		for i := range finished {
+			m := &finished[i]
+			m.IsRejection = in.events(0, func(e *engine.TraceView) bool {
+				return e.Message == m.ID && protocol.IsRaftReply(e.MessageType()) && e.Status() == view.VoteNo
+			}) != nil
+		}
 		in.equal("the messages of the Raft table", in.s.Raft.Finished, finished)
 	}
 }

@@ -293,6 +293,7 @@ func (in *inspection) checkSaga() {
 			Node:         in.rangeOf(key).Node,
 			State:        state,
 			Compensation: compensation,
+			Status:       statusOfTone[tone],
 			Tone:         tone,
 		})
 	}
@@ -313,7 +314,17 @@ func (in *inspection) checkSaga() {
 	} else if do, isStep := last.Stmt.(lang.Do); isStep && isCanceled && last.Error != nil {
 		add(do.Writes.Keys()[0], "", "failed", diagram.Bad)
 	}
-	in.equal("the saga", *in.s.Saga, want)
+	// The tests of the saga view check the texts of the actions and the failures.
+	got := *in.s.Saga
+	got.Steps = mapped(got.Steps, func(step scene.SagaStep) scene.SagaStep {
+		step.Action, step.Failure = "", ""
+		return step
+	})
+	in.equal("the saga", got, want)
+}
+
+var statusOfTone = map[diagram.Tone]scene.Status{
+	diagram.Good: scene.Succeeded, diagram.Doubt: scene.Unresolved, diagram.Bad: scene.Failed,
 }
 
 func (in *inspection) checkResults() {
@@ -358,6 +369,7 @@ func (in *inspection) checkResults() {
 			row.Answer, row.Tone = row.Answer+", then wounded", diagram.Bad
 			row.IsTrivial = false
 		}
+		row.Status = statusOfTone[row.Tone]
 	}
 	in.equal("the sessions replace the results",
 		in.s.Step.Results == nil, want == nil && !hasSchedule)

@@ -11,7 +11,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/tooling"
 	"conclave/engine/view"
-	"conclave/tui/internal/player"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
 )
@@ -98,7 +97,7 @@ func TestEachStopOfACommitHasItsSentence(t *testing.T) {
 	const line = "BEGIN; PUT bob 1; PUT zoe 2; COMMIT"
 	p := New(newSessions(t), nil).Player()
 	var got []string
-	for p.Enter(player.Line{Text: line, Stmts: mustParse(t, line).stmts}); p.InFlight(); p.Step() {
+	for p.Enter(Line{Text: line, Stmts: mustParse(t, line).stmts}); p.InFlight(); p.Step() {
 		got = append(got, p.Status().Note)
 	}
 	checkSame(t, "the sentences", strings.Join(got, "\n"),
@@ -128,7 +127,7 @@ func TestStopsOfAReadNameWhatItWaitsForAndWhoIsAsked(t *testing.T) {
 	} {
 		p := New(newSessions(t), nil).Player()
 		notes := ""
-		for p.Enter(player.Line{Text: setup + line, Stmts: mustParse(t, setup+line).stmts}); p.InFlight(); p.Step() {
+		for p.Enter(Line{Text: setup + line, Stmts: mustParse(t, setup+line).stmts}); p.InFlight(); p.Step() {
 			notes += p.Status().Note + "\n"
 		}
 		numRight := strings.Count(notes, "has asked "+asked)

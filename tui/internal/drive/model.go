@@ -60,7 +60,7 @@ func (d *Driver) diagramOf(txn uint64) *diagram.Diagram {
 		}
 		v.Payload.Writes = view.ListOf(writes...)
 	}
-	return sequence.ToDiagram(sequence.Of(trace, c.NodeNames(), txn, d.namer().Short)).(*diagram.Diagram)
+	return diagram.OfChart(sequence.Of(trace, c.NodeNames(), txn, d.namer().Short))
 }
 
 // hasEventInStep reports whether the latest step has an event of a transaction.

@@ -8,6 +8,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/explain/sequence"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -138,7 +139,7 @@ func (d *Driver) Message(id uint64) []string {
 		if v.Message != fmt.Sprintf("m%d", id) {
 			continue
 		}
-		labels, _ := diagram.MessageLabels(sendOf(&v), d.namer().Short)
+		labels := sequence.MessageLabels(sendOf(&v), d.namer().Short)
 		// The labels are alternative wordings, longest first.
 		shortest := labels[len(labels)-1]
 		arrival := time.Duration(v.At)

@@ -246,12 +246,11 @@ func (b *sceneBuilder) addRaftView(s *scene.Scene) {
 	if before != nil && before.Raft != nil && before.Raft.Table.Range == g.Range {
 		s.Raft.Table.Before = &before.Raft.Table.Raft
 	}
-	facts := &s.Step.Facts
 	isOfGroup := func(e *engine.TraceView) bool { return e.Range == g.Range }
 	for _, end := range finishedMessages(b.traceFrom(cache.raftViewAction.firstSeq), isOfGroup) {
-		s.Raft.Finished = append(s.Raft.Finished, b.message(end))
-		// IsRejection is parallel to Finished.
-		facts.IsRejection = append(facts.IsRejection, isRaftRejection(end))
+		m := b.message(end)
+		m.IsRejection = isRaftRejection(end)
+		s.Raft.Finished = append(s.Raft.Finished, m)
 	}
 	elections := cache.derived.elections.get(g.Range, b.electionDiagrams)
 	// A pinned transaction keeps its own diagram.

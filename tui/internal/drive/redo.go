@@ -31,8 +31,9 @@ type undoneStep struct {
 	text  string
 }
 
-// UndoStep implements player.Undoer.
-func (p linePlayer) UndoStep() (undone string, err error) {
+// UndoStep undoes the latest typed statement of a run without a script, with all that has followed
+// it. It returns that statement, or "" if it has done nothing.
+func (p Player) UndoStep() (undone string, err error) {
 	d := p.d
 	if !p.CanRedo() {
 		d.redo.steps = nil
@@ -50,11 +51,11 @@ func (p linePlayer) UndoStep() (undone string, err error) {
 	return undone, nil
 }
 
-// CanRedo implements player.Undoer.
-func (p linePlayer) CanRedo() bool { return len(p.d.redo.steps) > 0 && p.d.redo.version == p.d.version }
+// CanRedo reports whether UndoStep has undone a statement, and the run has not moved since.
+func (p Player) CanRedo() bool { return len(p.d.redo.steps) > 0 && p.d.redo.version == p.d.version }
 
-// RedoStep implements player.Undoer.
-func (p linePlayer) RedoStep() (restored string, err error) {
+// RedoStep restores what UndoStep has last undone. It returns that statement, or "" if there is none.
+func (p Player) RedoStep() (restored string, err error) {
 	d := p.d
 	if !p.CanRedo() {
 		return "", nil

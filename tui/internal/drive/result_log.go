@@ -11,6 +11,7 @@ import (
 	"conclave/repl/session"
 	"conclave/tui/internal/focus"
 	"conclave/tui/internal/resultlog"
+	"conclave/tui/internal/scene"
 	"conclave/util/text/kvtext"
 	"conclave/util/text/phrase"
 )
@@ -21,18 +22,18 @@ import (
 // maxRowBytes limits the statement, the answer and the detail of a row together.
 const maxRowBytes = 400
 
-// Results implements player.ResultLister.
-func (p linePlayer) Results() resultlog.Log { return p.d.resultLog }
+// Results returns the results that have not been undone, and that no script hides.
+func (p Player) Results() resultlog.Log { return p.d.resultLog }
 
-// FormatResult implements player.ResultLister.
-func (linePlayer) FormatResult(r *session.Result) resultlog.Row {
-	var row resultRow
+// FormatResult returns the row of a statement that a server's client has run.
+func FormatResult(r *session.Result) resultlog.Row {
+	var row scene.Result
 	row.Session = sanitize(r.Session)
 	// A client's SQL may have several lines, and be indented.
 	head := firstRunes(r.Statement, 2*maxRowBytes)
 	words := strings.Fields(head)
 	row.Statement = sanitizeSentence(strings.Join(words, " "), maxRowBytes)
-	row.Answer, row.status = answerOf(r)
+	row.Answer, row.Status = answerOf(r)
 	row.Detail = answerDetail(r)
 	row.IsTrivial = r.Begun != nil || isPlainSuccess(r)
 	if focus.IsPartOfTxn(r.Stmt) {
@@ -43,8 +44,9 @@ func (linePlayer) FormatResult(r *session.Result) resultlog.Row {
 	return logged
 }
 
-// DescribeIfLost implements player.ResultLister.
-func (p linePlayer) DescribeIfLost(txn uint64) (sentences []string) {
+// DescribeIfLost gives the outcome of a transaction of which the trace has no event, and says how
+// to keep more events. It returns nil for any other transaction.
+func (p Player) DescribeIfLost(txn uint64) (sentences []string) {
 	c := p.d.sess.Cluster()
 	if slices.ContainsFunc(c.TraceOf(txn), func(e engine.TraceView) bool { return e.Txn == txn }) {
 		return nil
@@ -75,9 +77,9 @@ func describeOutcome(s *engine.StatusView) string {
 	return "has no known outcome"
 }
 
-func logRowOf(row resultRow, r *session.Result) resultlog.Row {
-	logged := resultlog.Row{Result: row.Result, Status: row.status, IsFailure: r.Error != nil}
-	logged.Tone = row.status.Tone()
+func logRowOf(row scene.Result, r *session.Result) resultlog.Row {
+	logged := resultlog.Row{Result: row, IsFailure: r.Error != nil}
+	logged.Tone = row.Status.Tone()
 	logged.Advice = ""
 	if data := dataOf(r); data != "" {
 		// The row may add words to the answer, such as ", after waiting".

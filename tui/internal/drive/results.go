@@ -22,15 +22,9 @@ import (
 // answer is a few words, and the detail explains it. A row leaves out what another part of the
 // screen says.
 
-// resultRow is a result, formatted for display. addResults derives its Tone from status.
-type resultRow struct {
-	scene.Result
-	status scene.Status
-}
-
 func (b *sceneBuilder) addResults(step *scene.Step) {
 	d := b.driver
-	var rows []resultRow
+	var rows []scene.Result
 	for i, r := range d.recentResults {
 		isNew := i >= len(d.recentResults)-d.numStepResults
 		// The schedule of a PLAY shows the results of its steps and of the PLAY itself, and hides
@@ -48,21 +42,19 @@ func (b *sceneBuilder) addResults(step *scene.Step) {
 	if hasHiddenStatements := d.firstUnhiddenSeq > 0; hasHiddenStatements || b.play != nil {
 		step.Results = []scene.Result{}
 	}
-	facts := &step.Facts
-	facts.HasPromptResults = d.isFromPrompt
+	step.Facts.HasPromptResults = d.isFromPrompt
 	for _, row := range rows {
-		row.Tone = row.status.Tone()
-		step.Results = append(step.Results, row.Result)
-		facts.ResultStatus = append(facts.ResultStatus, row.status)
+		row.Tone = row.Status.Tone()
+		step.Results = append(step.Results, row)
 	}
 }
 
 // resultRow formats r. isNew means that r is a result of the latest step.
-func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) {
+func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row scene.Result) {
 	row.Session = sanitize(r.Session)
 	row.Statement = sanitizeSentence(strings.ReplaceAll(r.Statement, "\n", " "), maxDetailLen)
 	named := b.driver.withTxnNames(r)
-	row.Answer, row.status = answerOf(named)
+	row.Answer, row.Status = answerOf(named)
 	row.Detail = b.resultDetail(named)
 	row.IsNew = isNew
 	row.IsTrivial = r.Begun != nil || isPlainSuccess(r)
@@ -123,7 +115,7 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row resultRow) 
 	// The warning itself is shown only until the next line.
 	if len(r.Warnings) > 0 && r.Error == nil && !isScheduleAnalysis(r) {
 		row.Answer += ", with a warning"
-		row.status = scene.Unresolved
+		row.Status = scene.Unresolved
 		row.IsTrivial = false
 	}
 	return row
@@ -206,7 +198,7 @@ func (b *sceneBuilder) hasWaitedForTxn(r *session.Result) bool {
 
 // markWounded marks the last result of a transaction that an older one has aborted between two
 // statements (wound-wait). Its client learns of the abort only from its next statement.
-func (b *sceneBuilder) markWounded(rows []resultRow) {
+func (b *sceneBuilder) markWounded(rows []scene.Result) {
 	hasLaterRow := map[uint64]bool{}
 	for i := range slices.Backward(rows) {
 		row := &rows[i]
@@ -214,10 +206,10 @@ func (b *sceneBuilder) markWounded(rows []resultRow) {
 		// A failed transaction has been aborted, but not yet ended by its client.
 		isStillOpen := b.txnView(txn).State == view.TxnFailed
 		// Neutral is the status of an ordinary read or write.
-		looksSuccessful := row.status == scene.Neutral && !hasLaterRow[txn]
+		looksSuccessful := row.Status == scene.Neutral && !hasLaterRow[txn]
 		if b.fateOf(txn) == engine.TraceWounded && isStillOpen && looksSuccessful {
 			row.Answer += ", then wounded"
-			row.status = scene.Failed
+			row.Status = scene.Failed
 			row.IsTrivial = false
 		}
 		hasLaterRow[txn] = true

@@ -8,7 +8,6 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
 	"conclave/repl/lang"
-	"conclave/tui/internal/player"
 )
 
 // To revisit a commit is to go back to before its statement, and to run that statement again, step
@@ -96,7 +95,7 @@ func (r *revisitState) trackLatestCommit(c *engine.Cluster, stmt *activeStmt, st
 // noteChange records a typed statement that changes the cluster. active is the statement in flight,
 // or nil.
 func (r *revisitState) noteChange(st lang.Statement, active *activeStmt) {
-	if !player.IsFault(st) {
+	if !IsFault(st) {
 		r.numChanges++
 	}
 	if active == nil || active.is(clockStmt) {
@@ -124,7 +123,7 @@ func (r *revisitState) latestPresent() *Place {
 
 // revisit goes back to the decision of a commit, and returns a note for the user. If it fails,
 // nothing has changed.
-func (p linePlayer) revisit(commit typedCommit) (note string, err error) {
+func (p Player) revisit(commit typedCommit) (note string, err error) {
 	// This makes a PLAY show the sequence diagram, which has the decision, and not its timeline.
 	p.d.lastMovedBy = byEvent
 	return p.revisitAt(commit, func() *Place { return p.findDecision(commit.txn) })
@@ -132,7 +131,7 @@ func (p linePlayer) revisit(commit typedCommit) (note string, err error) {
 
 // revisitAt goes back to any place in a commit's statement. findStop steps through the statement,
 // and returns that place, or nil to give up. Driver.Undo goes to any saved place, earlier or later.
-func (p linePlayer) revisitAt(commit typedCommit, findStop func() *Place) (note string, err error) {
+func (p Player) revisitAt(commit typedCommit, findStop func() *Place) (note string, err error) {
 	d := p.d
 	i := d.undoIndex(commit.firstActionID)
 	if i < 0 {
@@ -169,7 +168,7 @@ const onePhaseLogged = "onephase.logged"
 // findDecision steps through the statement in flight, and returns the place at which txn is
 // decided. If there is none, as when a node crashes first, it returns the last place at which txn
 // was committing, or else the start.
-func (p linePlayer) findDecision(txn uint64) (stop *Place) {
+func (p Player) findDecision(txn uint64) (stop *Place) {
 	d := p.d
 	for d.active != nil && !d.interrupted.Load() {
 		commit := &d.revisit.commit
@@ -190,7 +189,7 @@ func (p linePlayer) findDecision(txn uint64) (stop *Place) {
 }
 
 // noteIfCommitDecided updates the state of the commit in flight, if there is one, after a step.
-func (p linePlayer) noteIfCommitDecided() {
+func (p Player) noteIfCommitDecided() {
 	d, commit := p.d, &p.d.revisit.commit
 	commit.isAtDecision = false
 	if p.isCommitInFlight() && !commit.isDecided() {
@@ -200,7 +199,7 @@ func (p linePlayer) noteIfCommitDecided() {
 	}
 }
 
-func (p linePlayer) isCommitInFlight() bool {
+func (p Player) isCommitInFlight() bool {
 	return p.d.hasTypedCommit() && p.InFlight() &&
 		p.d.active.firstActionID == p.d.revisit.commit.firstActionID
 }
@@ -208,7 +207,7 @@ func (p linePlayer) isCommitInFlight() bool {
 // maybeReturnToPresent goes to the present once the revisited commit has ended. If this run has
 // omitted an intervention, its ending may differ from the present's, and so stays on the screen
 // until the user steps again.
-func (p linePlayer) maybeReturnToPresent() {
+func (p Player) maybeReturnToPresent() {
 	d := p.d
 	r := &d.revisit
 	switch {
@@ -222,14 +221,14 @@ func (p linePlayer) maybeReturnToPresent() {
 }
 
 // endRevisit goes to the place at which the user first went back, if a commit is being revisited.
-func (p linePlayer) endRevisit() {
+func (p Player) endRevisit() {
 	if p.d.isRevisiting() {
 		p.returnTo(p.d.revisit.latestPresent())
 	}
 }
 
 // returnTo ends a revisit. It keeps the view, which the user may have switched since.
-func (p linePlayer) returnTo(present *Place) {
+func (p Player) returnTo(present *Place) {
 	d := p.d
 	omitted, selectedView := d.revisit.omitted, d.selectedView
 	if err := d.Undo(present); err != nil {

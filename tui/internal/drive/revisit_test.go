@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"conclave/tui/internal/player"
 	"conclave/util/testutil/testsize"
 	"conclave/util/text/phrase"
 )
@@ -15,7 +14,7 @@ import (
 func startLine(t *testing.T, d *Driver, line string) {
 	t.Helper()
 	stmts := mustParse(t, line).stmts
-	d.Player().Enter(player.Line{Text: line, Stmts: stmts, Intervenes: d.UnderWay()})
+	d.Player().Enter(Line{Text: line, Stmts: stmts, Intervenes: d.UnderWay()})
 }
 
 // playLine plays a line, and the clock after it, to the end.

@@ -104,8 +104,7 @@ func (b *sceneBuilder) addSagaView(s *scene.Scene) {
 		// The additional step is running, or has failed.
 		s.Saga.Current = len(v.Steps)
 	}
-	facts := &s.Step.Facts
-	facts.SagaDeadline = formatDeadline(v)
+	s.Step.Facts.SagaDeadline = formatDeadline(v)
 	for i, step := range steps {
 		if step.state == saga.Done {
 			step.state = "committed"
@@ -113,10 +112,7 @@ func (b *sceneBuilder) addSagaView(s *scene.Scene) {
 		s.Saga.Steps = append(s.Saga.Steps, scene.SagaStep{
 			Number: i + 1, Key: formatData(step.key), Node: view.RangeOf(b.ranges, step.key).Node,
 			State: textbookTerm(step.state), Compensation: sanitizeSentence(step.compensation, maxTextLen),
-			Tone: step.status.Tone(),
-		})
-		facts.SagaStatus = append(facts.SagaStatus, step.status)
-		facts.SagaTexts = append(facts.SagaTexts, scene.SagaStepText{
+			Status: step.status, Tone: step.status.Tone(),
 			Action: sanitizeSentence(step.action.String(), maxTextLen), Failure: sanitizeSentence(step.failure, maxTextLen),
 		})
 	}

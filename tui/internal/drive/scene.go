@@ -66,8 +66,6 @@ func (b *sceneBuilder) build() *scene.Scene {
 	s.Step.Facts.AlarmPictures = b.alarmPictures
 	b.addAccount(s)
 	b.addWarnings(s)
-	// Other programs can build scenes too.
-	s.Step.Facts.IsFromDriver = true
 	b.addStop(s)
 	b.addScriptFacts(&s.Step.Facts)
 	b.addTxnNames(s)

@@ -8,7 +8,6 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/lang/play"
 	"conclave/repl/session"
-	"conclave/tui/internal/player"
 )
 
 // PLAY runs event by event like any statement: a STEP that finds no event starts the next step of
@@ -51,16 +50,21 @@ func (s *scheduleStop) noteIfReached(sess *session.Sessions) {
 
 func (s *state) isAtScheduleStop() bool { return s.active.isSchedule() && s.scheduleStop.isReached }
 
-// scheduleStepper moves from stop to stop. It implements player.Stepper.
-type scheduleStepper struct{ d *Driver }
+// Stepper moves through a PLAY. Its steps are the operations of the schedule, each of which may
+// take several steps of a Player. An operation that ends in a deadlock counts as two: one closes
+// the cycle, and the next aborts the victim.
+type Stepper struct{ d *Driver }
 
-func (p linePlayer) Schedule() player.Stepper { return scheduleStepper(p) }
+// Schedule returns the operations that move through a PLAY, whether it is typed or in a script.
+func (p Player) Schedule() Stepper { return Stepper(p) }
 
-func (s scheduleStepper) Forward() bool { return s.forward(byScheduleStep) }
+// Forward runs a step, or the rest of one. It reports false, and does nothing, unless a PLAY is
+// in flight or is part of the script's next step.
+func (s Stepper) Forward() bool { return s.forward(byScheduleStep) }
 
 // Play is Forward for automatic playback. Inside a step it reports false, and the caller goes on
 // event by event.
-func (s scheduleStepper) Play() bool {
+func (s Stepper) Play() bool {
 	defer s.d.pauseAtErrors()()
 	isInsideStep := s.d.active != nil && !s.d.isAtScheduleStop()
 	return !isInsideStep && s.forward(byPlayback)
@@ -68,7 +72,7 @@ func (s scheduleStepper) Play() bool {
 
 // forward goes to the next stop of the PLAY in flight, or else to the first stop of one in the
 // script's next step. It reports false if there is no such PLAY.
-func (s scheduleStepper) forward(by stepUnit) bool {
+func (s Stepper) forward(by stepUnit) bool {
 	d := s.d
 	// A revisit first returns to the present.
 	isIdle := d.active == nil && d.failed == nil && !d.isRevisiting()
@@ -91,7 +95,7 @@ func (s scheduleStepper) forward(by stepUnit) bool {
 
 // runToStop runs the events of stmt, the active PLAY, up to its next stop. If a script's PLAY ends
 // instead, it goes on with the rest of the script's step.
-func (s scheduleStepper) runToStop(stmt *activeStmt) {
+func (s Stepper) runToStop(stmt *activeStmt) {
 	d := s.d
 	// The next action gets the next version as its ID.
 	start := actionStart{actionID: d.version + 1, firstSeq: d.nextSeq()}
@@ -116,7 +120,7 @@ func (s scheduleStepper) runToStop(stmt *activeStmt) {
 // CanGoBack reports whether the last action has run a PLAY, or a part of one, and Back is the way
 // to undo it. Otherwise the dashboard goes back as after any statement, which revisits the latest
 // typed commit. The last commit in a typed PLAY counts as one, so both ways may be possible.
-func (s scheduleStepper) CanGoBack() bool {
+func (s Stepper) CanGoBack() bool {
 	d := s.d
 	if len(d.undo) == 0 {
 		return false
@@ -149,7 +153,7 @@ func (s scheduleStepper) CanGoBack() bool {
 
 // Back goes to the previous stop or, from the first, to before the script's step or the typed line.
 // CanGoBack must be true.
-func (s scheduleStepper) Back() (err error) {
+func (s Stepper) Back() (err error) {
 	d := s.d
 	// This is deferred, because Driver.Back sets lastMovedBy too.
 	defer func() { d.lastMovedBy = byScheduleStep }()
@@ -166,7 +170,7 @@ func (s scheduleStepper) Back() (err error) {
 	default:
 		// The PLAY was typed, and is revisited in the same way as a commit.
 		typedPlay := typedCommit{st: last.stmtRunAtOnce.st, firstActionID: last.actionID}
-		_, err = linePlayer{d}.revisitAt(typedPlay, s.findLastStop)
+		_, err = Player{d}.revisitAt(typedPlay, s.findLastStop)
 		return err
 	}
 	_, err = d.rewindToLast(func(e *undoEntry) bool {
@@ -176,13 +180,13 @@ func (s scheduleStepper) Back() (err error) {
 }
 
 // findLastStop steps through the PLAY in flight, and returns its last stop.
-func (s scheduleStepper) findLastStop() (stop *Place) {
+func (s Stepper) findLastStop() (stop *Place) {
 	for d := s.d; d.active != nil && !d.interrupted.Load(); {
 		if d.isAtScheduleStop() {
 			stop = d.Place()
 		}
 		// These are the steps that runToStop takes, so they lead to the same stops.
-		linePlayer{d}.stepSkippingTimerRetries()
+		Player{d}.stepSkippingTimerRetries()
 	}
 	return stop
 }

@@ -37,7 +37,7 @@ func (d *Driver) nodeList(node string) listsearch.List {
 }
 
 // SearchLog implements listsearch.Source.
-func (p linePlayer) SearchLog(node string, q listsearch.Query) listsearch.List {
+func (p Player) SearchLog(node string, q listsearch.Query) listsearch.List {
 	list := p.d.nodeList(node)
 	if len(q) == 0 {
 		list.Records, list.NumHidden = p.d.Log(node)
@@ -104,7 +104,7 @@ func withMatchingWrites(r scene.Record, q listsearch.Query) scene.Record {
 }
 
 // SearchKeys implements listsearch.Source. The keys that the unfiltered list has come first, in its order.
-func (p linePlayer) SearchKeys(node string, q listsearch.Query) listsearch.List {
+func (p Player) SearchKeys(node string, q listsearch.Query) listsearch.List {
 	list := p.d.nodeList(node)
 	if len(q) == 0 {
 		list.Keys, list.NumHidden = p.d.Keys(node)
@@ -173,7 +173,7 @@ func withMatchingVersions(k scene.Key, q listsearch.Query) scene.Key {
 }
 
 // SearchEvents implements listsearch.Source.
-func (p linePlayer) SearchEvents(_ string, q listsearch.Query) (list listsearch.List) {
+func (p Player) SearchEvents(_ string, q listsearch.Query) (list listsearch.List) {
 	if len(q) == 0 {
 		return listsearch.List{Events: p.d.Events()}
 	}

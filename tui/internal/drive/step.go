@@ -13,7 +13,7 @@ func (d *Driver) Next() bool {
 	d.maybeLoadLessonToReplay()
 	switch {
 	case d.isRevisiting():
-		linePlayer{d}.endRevisit()
+		Player{d}.endRevisit()
 	case d.active != nil:
 		d.pushUndo()
 		stmt := d.active
@@ -49,12 +49,12 @@ func (d *Driver) Step() bool {
 	d.maybeLoadLessonToReplay()
 	switch {
 	case d.active.isPromptLineOrClock(), d.isRevisiting():
-		linePlayer{d}.Step()
+		Player{d}.Step()
 	case d.maybeAdvanceElectionTimers():
 		// In the Raft view, a step may only let some time pass.
 	case d.active != nil:
 		// Run one event and, after an intervention, the timer retries that follow it.
-		linePlayer{d}.stepSkippingTimerRetries()
+		Player{d}.stepSkippingTimerRetries()
 	case d.failed != nil:
 		return false
 	case d.nextStmt < len(d.script.stmts):

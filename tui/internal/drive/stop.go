@@ -9,7 +9,6 @@ import (
 	"conclave/explain/stop"
 	"conclave/explain/txntrace"
 	"conclave/repl/lang"
-	"conclave/tui/internal/player"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/phrase"
 )
@@ -41,7 +40,7 @@ const (
 // before.
 func (d *Driver) hasJustDecided(outcome txntrace.State) bool {
 	commit := &d.revisit.commit
-	return linePlayer{d}.isCommitInFlight() && commit.isAtDecision && commit.state == outcome
+	return Player{d}.isCommitInFlight() && commit.isAtDecision && commit.state == outcome
 }
 
 // isAtCommitPoint reports whether the decision to commit is durable, and no other node knows it
@@ -142,7 +141,7 @@ func (b *sceneBuilder) describeBreakpoint() []string {
 }
 
 // Status tells the dashboard where playback is, and which keys apply.
-func (p linePlayer) Status() (s player.Status) {
+func (p Player) Status() (s Status) {
 	d := p.d
 	s.CanGoBack = d.sess.Tooling().CanReturn()
 	s.HasCommit = d.hasTypedCommit()
@@ -201,7 +200,7 @@ func votersOf(c *engine.Cluster) (nodes []string) {
 }
 
 // whyStopped explains why the clock has nothing to do, or returns "" if that needs no explanation.
-func (p linePlayer) whyStopped() string {
+func (p Player) whyStopped() string {
 	d := p.d
 	if r := d.sess.Look(lang.AfterList{}); r.Rows != nil && len(r.Rows.Rows) > 0 {
 		return "AFTER has scheduled " + phrase.Count(len(r.Rows.Rows), "statement") +
@@ -222,7 +221,7 @@ func (p linePlayer) whyStopped() string {
 // describeBlocked names the first transaction that is in doubt and cannot learn its outcome,
 // followed by ", and ". Users' tapes, which script the dashboard, wait for these words, so they
 // must stay.
-func (p linePlayer) describeBlocked() string {
+func (p Player) describeBlocked() string {
 	for _, doubt := range p.d.sess.Cluster().InDoubt() {
 		// A participant is blocked if no node that has answered knows the outcome.
 		hasAskedInVain := doubt.Stage == view.StageBlocked
@@ -235,7 +234,7 @@ func (p linePlayer) describeBlocked() string {
 }
 
 // describeElections names the leaders that were elected while the clock ran, followed by ", and ".
-func (p linePlayer) describeElections() string {
+func (p Player) describeElections() string {
 	var elected []string
 	groupsAtClockStart := p.d.clock.groups
 	for _, g := range p.d.sess.Cluster().Groups() {

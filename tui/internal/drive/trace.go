@@ -12,72 +12,26 @@ import (
 	"conclave/explain/sequence"
 	"conclave/explain/txntrace"
 	"conclave/explain/why"
-	"conclave/repl/diagram"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/keyfit"
 	"conclave/util/text/kvtext"
 )
 
 // addTraceTail adds the latest events of the trace (b.trace) in two forms. Their digest has the
-// faults, elections and messages, ready for the sequence diagram. Step.Trace has them all, for
-// other programs: it is public API.
+// faults, elections and messages, ready for the sequence diagram. Step.Trace has the kind of each.
 func (b *sceneBuilder) addTraceTail(step *scene.Step) {
-	isReplicated := b.c.Replicas() > 1
-	step.Facts.Tail = b.traceDigest
+	step.Facts.Tail = *b.traceDigest
 	step.Trace = make([]scene.TraceEvent, len(b.trace))
 	for i := range b.trace {
 		v := &b.trace[i]
-		step.Trace[i] = scene.TraceEvent{
-			Seq:     v.Seq,
-			Txn:     v.Txn,
-			Message: v.Message,
-			Time:    v.Time,
-			Kind:    v.EventKind(),
-			Node:    v.Node,
-			Peer:    v.Peer,
-			Item:    itemOf(v, isReplicated),
-			Entry:   scene.RaftEntry{Range: v.Range, Index: v.EntryIndex()},
-		}
+		step.Trace[i] = scene.TraceEvent{Seq: v.Seq, Kind: v.EventKind()}
 	}
-}
-
-// itemOf returns an event as an item of a diagram. Only a fault, its repair and a step of an
-// election have labels.
-func itemOf(v *engine.TraceView, isReplicated bool) diagram.Item {
-	item := diagram.FaultItem(v)
-	item.Type = v.MessageType()
-	// Without replication, an election is only a detail of moving a range, and is not shown.
-	if e := sequence.ElectionEvent(v); e != nil && isReplicated {
-		item = diagram.Item{
-			Subject: e.Subject,
-			Tone:    e.Effect.Tone(),
-			Labels:  e.Labels,
-			Type:    e.Type,
-		}
-		// A Word is text without an arrow.
-		item.Kind = diagram.Word
-	}
-	if isMessage := v.Message != 0; isMessage {
-		item.Status = v.Status()
-	}
-	return item
 }
 
 // addAccountNotes adds a note for each step of an account, on the event with which that step
 // starts.
 func (b *sceneBuilder) addAccountNotes(step *scene.Step, txn uint64) {
-	notes := b.driver.cache.derived.accountNotes.get(txn, b.accountNotes)
-	step.Facts.StepNotes = notes
-	step.StepStarts = make([]scene.StepStart, len(notes))
-	for i, e := range notes {
-		// The note is empty if the trace has no event of that step.
-		if len(e.Labels) > 0 {
-			longestLabel := e.Labels[0]
-			step.StepStarts[i] = scene.StepStart{
-				Seq: e.Seq, Time: e.Time, Node: e.From, Words: longestLabel, Tone: e.Effect.Tone(),
-			}
-		}
-	}
+	step.Facts.StepNotes = b.driver.cache.derived.accountNotes.get(txn, b.accountNotes)
 }
 
 // traceTailLen is how many of the latest trace events a scene uses.

@@ -13,7 +13,6 @@ import (
 	"conclave/repl/result"
 	"conclave/repl/session"
 	"conclave/tui/internal/focus"
-	"conclave/tui/internal/player"
 	"conclave/tui/internal/scene"
 )
 
@@ -151,7 +150,7 @@ func (d *Driver) explainEmptyDiagram(r *session.Result) {
 	if !isA[lang.Diagram](r.Stmt) || r.Text == "" || focus.ParseTxn(r.Subject) == 0 {
 		return
 	}
-	if sentences := (linePlayer{d}).DescribeIfLost(focus.ParseTxn(r.Subject)); sentences != nil {
+	if sentences := (Player{d}).DescribeIfLost(focus.ParseTxn(r.Subject)); sentences != nil {
 		r.Text = ""
 		r.Told = sentences
 	}
@@ -199,13 +198,13 @@ func (d *Driver) rewordBusy(r *session.Result) {
 // of a statement. The fault's row precedes that of the statement, and would otherwise read as if
 // the fault had come first.
 func (d *Driver) markIntervention(r *session.Result) {
-	if d.active == nil || d.active.is(clockStmt) || player.IsFault(d.active.st) {
+	if d.active == nil || d.active.is(clockStmt) || IsFault(d.active.st) {
 		// The clock has no row, and if the active statement is a fault itself, it has already
 		// struck.
 		return
 	}
 	// DELIVER counts too, because it reorders messages.
-	disturbs := player.IsFault(lang.Statement{Node: r.Stmt}) || isA[lang.Deliver](r.Stmt)
+	disturbs := IsFault(lang.Statement{Node: r.Stmt}) || isA[lang.Deliver](r.Stmt)
 	if disturbs && r.File == typedFile && r.Error == nil {
 		r.Statement += " (during " + lang.Keyword(d.active.st.Node) + ")"
 	}

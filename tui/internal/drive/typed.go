@@ -6,7 +6,6 @@ import (
 
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/tui/internal/player"
 	"conclave/util/text/phrase"
 )
 
@@ -20,12 +19,12 @@ func (d *Driver) Enter(stmts []lang.Statement) (skipped string) {
 func (d *Driver) runLineAtOnce(stmts []lang.Statement) (skipped string) {
 	// The clock has switched AUTO off, so any change but a fault would be left waiting for STEP.
 	needsAuto := func(st lang.Statement) bool {
-		return player.ChangesCluster(st) && !player.IsFault(st)
+		return ChangesCluster(st) && !IsFault(st)
 	}
 	if slices.ContainsFunc(stmts, needsAuto) {
-		linePlayer{d}.stopClock()
+		Player{d}.stopClock()
 	}
-	return linePlayer{d}.run(typedLine{stmts: stmts})
+	return Player{d}.run(typedLine{stmts: stmts})
 }
 
 // typedLine is a line that the user typed, or what is left of it.
@@ -47,23 +46,17 @@ func (line typedLine) withRemaining(stmts []lang.Statement) typedLine {
 	return line
 }
 
-// linePlayer runs typed lines, and implements player.Player.
-type linePlayer struct{ d *Driver }
-
-// Player returns the operations with which the dashboard plays the lines from its prompt.
-func (d *Driver) Player() player.Player { return linePlayer{d} }
-
 // OmitSourcedResults makes TakeResults leave out the statements of a file that SOURCE runs.
-func (p linePlayer) OmitSourcedResults() { p.d.omitsSourced = true }
+func (p Player) OmitSourcedResults() { p.d.omitsSourced = true }
 
 // InFlight reports whether anything but a script's statement is active: one that plays, the clock,
 // or a standaloneStmt, which otherwise runs at once, but which Back can run again event by event.
-func (p linePlayer) InFlight() bool { return p.d.active != nil && !p.d.active.is(scriptStmt) }
+func (p Player) InFlight() bool { return p.d.active != nil && !p.d.active.is(scriptStmt) }
 
 // Enter runs a line from the prompt, up to the first step of a statement that plays.
 // line.Intervenes means that it is meant to run in the middle of the statement in flight. A pasted
 // or long line runs at once.
-func (p linePlayer) Enter(line player.Line) (skipped string) {
+func (p Player) Enter(line Line) (skipped string) {
 	p.d.typedText = line.Text
 	p.d.beginLine(line.Paste)
 	if !line.Intervenes {
@@ -72,10 +65,10 @@ func (p linePlayer) Enter(line player.Line) (skipped string) {
 		p.d.lastMovedBy = byPlayback
 	}
 	defer func() { p.d.typedText = "" }()
-	changesCluster := slices.ContainsFunc(line.Stmts, player.ChangesCluster)
+	changesCluster := slices.ContainsFunc(line.Stmts, ChangesCluster)
 	// Decide what becomes of the line that is in flight.
 	switch {
-	case slices.ContainsFunc(line.Stmts, player.NeedsIdleCluster):
+	case slices.ContainsFunc(line.Stmts, NeedsIdleCluster):
 		p.Finish()
 	case line.Intervenes, p.interruptsTimer(line), p.d.isRevisiting():
 		// The user means this moment, so that line stays where it is.
@@ -99,8 +92,8 @@ func (p linePlayer) Enter(line player.Line) (skipped string) {
 // timer count down, or while the clock runs. The user means it for that moment, although nothing is
 // paused. The clock switches AUTO off only at its first step. Until then no time has passed, so the
 // fault simply follows the line.
-func (p linePlayer) interruptsTimer(line player.Line) bool {
-	if line.IsPasted || len(line.Stmts) != 1 || !player.IsFault(line.Stmts[0]) {
+func (p Player) interruptsTimer(line Line) bool {
+	if line.IsPasted || len(line.Stmts) != 1 || !IsFault(line.Stmts[0]) {
 		return false
 	}
 	_, isCountdown := p.d.pending.countdown()
@@ -110,7 +103,7 @@ func (p linePlayer) interruptsTimer(line player.Line) bool {
 
 // Step runs the next step of what is in flight. After a revisited commit, it returns to the
 // present.
-func (p linePlayer) Step() {
+func (p Player) Step() {
 	if !p.InFlight() {
 		if p.d.isRevisiting() {
 			p.returnTo(p.d.revisit.present)
@@ -129,7 +122,7 @@ func (p linePlayer) Step() {
 }
 
 // StepBack undoes a step of what is in flight, or else revisits the latest typed commit.
-func (p linePlayer) StepBack() (note string, err error) {
+func (p Player) StepBack() (note string, err error) {
 	d, last := p.d, len(p.d.undo)-1
 	if !p.InFlight() {
 		return p.revisit(d.revisit.commit)
@@ -145,9 +138,9 @@ func (p linePlayer) StepBack() (note string, err error) {
 
 // leaveFirstStep goes back from the first step of a fault, of the clock or of a revisited commit,
 // into the commit before it. Any other statement stays at its first step.
-func (p linePlayer) leaveFirstStep() (note string, err error) {
+func (p Player) leaveFirstStep() (note string, err error) {
 	d := p.d
-	mayLeave := d.isRevisiting() || d.active.is(clockStmt) || player.IsFault(d.active.st)
+	mayLeave := d.isRevisiting() || d.active.is(clockStmt) || IsFault(d.active.st)
 	// The last undo entry has the latest commit before this statement.
 	if n := len(d.undo); mayLeave && n > 0 && d.undo[n-1].hasTypedCommit() {
 		return p.revisit(d.undo[n-1].revisit.commit)
@@ -156,7 +149,7 @@ func (p linePlayer) leaveFirstStep() (note string, err error) {
 }
 
 // Skip runs the rest of the line at once, or else the rest of the clock's steps.
-func (p linePlayer) Skip() {
+func (p Player) Skip() {
 	switch {
 	case p.d.isRevisiting():
 		p.endRevisit()
@@ -170,7 +163,7 @@ func (p linePlayer) Skip() {
 }
 
 // Finish runs the rest of the line at once, and stops the clock where it is.
-func (p linePlayer) Finish() {
+func (p Player) Finish() {
 	// After the revisited commit's end, there is nothing to finish.
 	if p.InFlight() && p.d.isRevisiting() {
 		// The present may have a statement in flight too, or none.
@@ -195,7 +188,7 @@ func isWorthPlaying(st lang.Stmt) bool {
 }
 
 // run runs the statements of a line until one of them has started to play.
-func (p linePlayer) run(line typedLine) (skipped string) {
+func (p Player) run(line typedLine) (skipped string) {
 	d := p.d
 	// Typing does not end a PAUSE.
 	isAtPauseStmt := d.isAtPauseStmt
@@ -217,7 +210,7 @@ func (p linePlayer) run(line typedLine) (skipped string) {
 
 // runFirst runs the first statement of line, and reports whether it has only started to play. The
 // statements of a line form one step.
-func (p linePlayer) runFirst(line typedLine, isAtPauseStmt bool) (isPlaying bool) {
+func (p Player) runFirst(line typedLine, isAtPauseStmt bool) (isPlaying bool) {
 	d, st := p.d, line.stmts[0]
 	stmt := &activeStmt{st: st, kind: standaloneStmt}
 	previousAction := d.action
@@ -242,7 +235,7 @@ func (p linePlayer) runFirst(line typedLine, isAtPauseStmt bool) (isPlaying bool
 		d.active = &interrupted
 		entry.intervention = statementText(st)
 	}
-	if player.ChangesCluster(st) {
+	if ChangesCluster(st) {
 		p.beforeChange(line)
 	}
 	if say, is := st.Node.(lang.Say); is {
@@ -256,7 +249,7 @@ func (p linePlayer) runFirst(line typedLine, isAtPauseStmt bool) (isPlaying bool
 	if !mayPlay || !isWorthPlaying(st.Node) || !d.canStep(stmt) {
 		p.runAtOnce(stmt, entry)
 		// BACK shows the step to which it has returned, unless the line goes on from there, as a fix does.
-		if isA[lang.Back](st.Node) && d.active == nil && slices.ContainsFunc(line.stmts[1:], player.ChangesCluster) {
+		if isA[lang.Back](st.Node) && d.active == nil && slices.ContainsFunc(line.stmts[1:], ChangesCluster) {
 			d.stepStart = d.nextSeq()
 		}
 		return false
@@ -276,7 +269,7 @@ func (p linePlayer) runFirst(line typedLine, isAtPauseStmt bool) (isPlaying bool
 }
 
 // runAtOnce runs a typed statement to its end. entry is the undo entry of its action.
-func (p linePlayer) runAtOnce(stmt *activeStmt, entry *undoEntry) {
+func (p Player) runAtOnce(stmt *activeStmt, entry *undoEntry) {
 	d, st := p.d, stmt.st
 	// A steppable statement only causes events, unlike BACK or AUTO, and nothing else is being
 	// stepped.
@@ -313,7 +306,7 @@ func (p linePlayer) runAtOnce(stmt *activeStmt, entry *undoEntry) {
 }
 
 // beforeChange prepares for the first statement of line, which changes the cluster.
-func (p linePlayer) beforeChange(line typedLine) {
+func (p Player) beforeChange(line typedLine) {
 	d, st := p.d, line.stmts[0]
 	d.intervened = true
 	// The next step would restart the lesson, and discard this change.
@@ -325,7 +318,7 @@ func (p linePlayer) beforeChange(line typedLine) {
 	if !line.isRevisit {
 		d.revisit.present = nil
 	}
-	if d.caption.describesPause && player.IsFault(st) {
+	if d.caption.describesPause && IsFault(st) {
 		d.caption.lines = nil
 	}
 	if d.script.isAffectedBy(st) {
@@ -335,7 +328,7 @@ func (p linePlayer) beforeChange(line typedLine) {
 
 // resumeAfterBack restores the results of the point to which BACK has returned, and the statement
 // or the clock that was in flight there. journalLen is the length of the journal at that point.
-func (p linePlayer) resumeAfterBack(journalLen int) {
+func (p Player) resumeAfterBack(journalLen int) {
 	d := p.d
 	// BACK does not move the script.
 	if d.active.is(scriptStmt) {
@@ -374,7 +367,7 @@ func (p linePlayer) resumeAfterBack(journalLen int) {
 // maybeRerun goes back to before a statement that has played undisturbed, runs it at once, and goes
 // on with its line. Its results, notes and costs are therefore exactly those of the REPL. It
 // reports false if the sessions cannot go back, as with a data folder.
-func (p linePlayer) maybeRerun(stmt *activeStmt) bool {
+func (p Player) maybeRerun(stmt *activeStmt) bool {
 	d, line := p.d, stmt.line
 	// Find the entry by its ID, because the last action may be a BACK that has returned into the
 	// statement.
@@ -418,7 +411,7 @@ func (p *activeResult) track(r *session.Result, stmt *activeStmt) {
 }
 
 // runRest runs the statements after stmt on its line, unless stmt has failed.
-func (p linePlayer) runRest(stmt *activeStmt) {
+func (p Player) runRest(stmt *activeStmt) {
 	line := stmt.line.withRemaining(stmt.line.stmts[1:])
 	failedIn := p.d.activeResult.failedIn
 	skipped := p.d.sess.Tooling().SkipAfterFailure(failedIn, line.stmts)
@@ -428,6 +421,6 @@ func (p linePlayer) runRest(stmt *activeStmt) {
 	p.noteSkipped(skipped)
 }
 
-func (p linePlayer) noteSkipped(skipped string) {
+func (p Player) noteSkipped(skipped string) {
 	p.d.action.notice = cmp.Or(lang.Escape(skipped), p.d.action.notice)
 }

@@ -61,9 +61,8 @@ func (d *Driver) currentView() string {
 }
 
 // SwitchView selects the next view if by is 1, and the previous one if it is -1: the nodes, the
-// current saga, the Raft view of each replicated range, and the timeline. It always returns true,
-// because there is always another view; the result remains as part of the public API.
-func (d *Driver) SwitchView(by int) bool {
+// current saga, the Raft view of each replicated range, and the timeline.
+func (d *Driver) SwitchView(by int) {
 	all := d.views()
 	shown := d.currentView()
 	if onScreen := d.cache.lastScene; onScreen != nil && onScreen.Timeline != nil {
@@ -74,7 +73,6 @@ func (d *Driver) SwitchView(by int) bool {
 	d.timeline = timelineRequest{}
 	d.isDiagramRequested = false
 	d.closeTables()
-	return true
 }
 
 // switchViewFor switches the view for a result that is about a saga, a Raft group or a timeline.

@@ -57,7 +57,7 @@ func (d *Driver) inheritWarnings(r *session.Result) {
 	}
 }
 
-// beginLine prepares for a line of the user. paste is as in player.Line. The lines of a paste show their
+// beginLine prepares for a line of the user. paste is as in Line. The lines of a paste show their
 // warnings together, because the user sees only the screen after the last one.
 func (d *Driver) beginLine(paste int) {
 	if paste == 0 || paste != d.paste {
@@ -68,8 +68,8 @@ func (d *Driver) beginLine(paste int) {
 	d.paste = paste
 }
 
-// RefusePaste implements player.PasteRefuser.
-func (p linePlayer) RefusePaste(stmts []lang.Statement) {
+// RefusePaste notes the statements of a paste that does not run, so that a COMMIT can warn of its writes.
+func (p Player) RefusePaste(stmts []lang.Statement) {
 	p.d.sess.Tooling().RefusePaste(stmts)
 	p.d.fix = ""
 	p.d.version++

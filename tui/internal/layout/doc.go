@@ -1,4 +1,4 @@
-// Package layout names the parts of the dashboard, and has the sizes that depend only on the terminal.
+// Package layout has the sizes of the dashboard that depend only on the terminal.
 // The regions of the screen are:
 //
 //	header      the script and its step, the configuration, the virtual time

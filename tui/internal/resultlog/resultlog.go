@@ -21,7 +21,6 @@ const maxEntries = MaxRows + MaxRows/4
 // Row is a statement with its result, formatted as on the main screen.
 type Row struct {
 	scene.Result
-	Status    scene.Status
 	TxnID     uint64 // 0 if the statement is part of no transaction
 	IsFailure bool   // the statement has returned an error
 	IsCut     bool   // the row lacks a part of the statement, the answer or the detail

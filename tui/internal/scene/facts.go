@@ -29,10 +29,6 @@ type Facts struct {
 	// LacksCaptions means that there is a script, and that it has no SAY.
 	LacksCaptions bool
 
-	// IsFromDriver is false if another program has built the scene. The screen then infers the
-	// facts from the public fields.
-	IsFromDriver bool
-
 	// Account explains the state of Step.Subject, or of the victim of a deadlock that the subject
 	// has just survived. It is nil without a subject, and during a LOAD.
 	Account *why.Account
@@ -76,18 +72,12 @@ type Facts struct {
 	// AdvisedCluster is the statement with which Hint or StopAdvice ends, if it is about that.
 	AdvisedCluster string
 
-	ResultStatus  []Status          // of each of Step.Results
-	SessionStatus map[string]Status // of each session's latest result, by the session's name
-	SagaStatus    []Status          // of each step of Scene.Saga
-	SagaTexts     []SagaStepText    // of each step of Scene.Saga
-	SagaDeadline  string            // of Scene.Saga: "deadline 30s", "expired at 30s" or ""
-
-	// IsRejection tells, for each of the Raft messages in Scene.Raft.Finished, whether it rejects
-	// an entry or denies a vote.
-	IsRejection []bool
+	// SessionStatus has the status of each session's latest result, by the session's name.
+	SessionStatus map[string]Status
+	SagaDeadline  string // of Scene.Saga: "deadline 30s", "expired at 30s" or ""
 
 	// Tail and StepNotes are the input of the sequence diagram, beside Step.Diagrams.
-	Tail *sequence.Tail // the latest events of the trace
+	Tail sequence.Tail // the latest events of the trace
 	// StepNotes[i] describes the event with which Account.Steps[i] starts.
 	StepNotes []sequence.Event
 
@@ -116,12 +106,6 @@ type Facts struct {
 	// Layout starts as a copy of the previous scene's, and screen.KeepLayout updates it. The
 	// driver's state shares it, so going back restores it.
 	Layout *Layout
-}
-
-// SagaStepText is what the box of a saga's step shows beside its SagaStep.
-type SagaStepText struct {
-	Action  string // the writes of its DO, or "" if another process has run it
-	Failure string // why it has failed, or ""
 }
 
 // Layout has the heights of the table's parts on a screen of W columns and H rows. It is zero until

@@ -197,6 +197,8 @@ type Message struct {
 	Arguments string // the part of RPC after the name
 	// Labels has alternatives for an arrow on which Words does not fit, longest first.
 	Labels view.List[string]
+	// IsRejection means that it rejects an entry or denies a vote. It is set only in Raft.Finished.
+	IsRejection bool
 }
 
 // Cut is one side of a network partition.

@@ -94,9 +94,6 @@ type Step struct {
 	// IsEnding means that the statement has run to its end, that an alarm summarizes the account,
 	// and that no caption describes it. The sequence diagram then shows every step of the account.
 	IsEnding bool
-	// StepStarts holds the first event of each step of the account, to draw a step that the
-	// diagrams lack.
-	StepStarts []StepStart
 
 	// KeysInTexts has the keys within the scene's texts, such as a record's Detail, that the screen
 	// may have to cut.
@@ -111,15 +108,6 @@ func (s *Step) TxnName(txn uint64) string { return cmp.Or(s.TxnNames[txn], phras
 
 // NameOfID is TxnName for an ID such as "T4". It returns any other text unchanged.
 func (s *Step) NameOfID(id string) string { return cmp.Or(s.TxnNames[focus.ParseTxn(id)], id) }
-
-// StepStart is the trace event with which a step of an account starts, formatted for display. Node
-// is "" if that step has no event on a node.
-type StepStart struct {
-	Seq         uint64
-	Time        time.Duration
-	Node, Words string
-	Tone        diagram.Tone
-}
 
 // Card is what a node's card shows in addition to its Node.
 type Card struct {
@@ -173,30 +161,17 @@ type Timer struct {
 	Started, Deadline time.Duration
 }
 
-// TraceEvent is the part of an engine.TraceView that says when and where an event happened. It has
-// no user text, which would have to be escaped.
+// TraceEvent is the part of an engine.TraceView by which playback notices that a fault has struck.
 type TraceEvent struct {
-	Seq, Txn, Message uint64
-	Time              int64
-	Kind              engine.TraceKind
-	Node, Peer        string
-
-	// Item is the event as an item of a sequence diagram. For a message it has the type and the
-	// status. It has labels only for a fault, its repair, or an event of an election.
-	Item  diagram.Item
-	Entry RaftEntry
-}
-
-// RaftEntry identifies the entry that a Raft message carries or acknowledges.
-type RaftEntry struct {
-	Range string
-	Index uint64
+	Seq  uint64
+	Kind engine.TraceKind
 }
 
 // Result is a statement with its result, formatted for display.
 type Result struct {
 	Session, Txn, Statement string
 	Answer, Detail          string
+	Status                  Status
 	Tone                    diagram.Tone
 	IsNew                   bool // it belongs to the latest step
 	IsTrivial               bool // Answer says only that it succeeded

@@ -29,6 +29,9 @@ type SagaStep struct {
 	Number       int
 	Key, Node    string // the first key that it writes, and that key's node
 	State        string // "committed", "running", "failed", "compensating" or "compensated"
+	Action       string // the writes of its DO, or "" if another process has run it
 	Compensation string // "" if it has none
+	Failure      string // why it has failed, or ""
+	Status       Status
 	Tone         diagram.Tone
 }

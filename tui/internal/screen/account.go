@@ -27,7 +27,7 @@ import (
 func (p *painter) account() *why.Account { return p.s.Step.Facts.Account }
 
 // listsAccount reports whether the steps are listed in place of the results.
-func (p *painter) listsAccount() bool { return p.ui.state.ShowsSteps && p.account() != nil }
+func (p *painter) listsAccount() bool { return p.ui.State.ShowsSteps && p.account() != nil }
 
 // isInPartialCommit reports whether n has a role in the account's transaction, and that has
 // committed on some nodes only.

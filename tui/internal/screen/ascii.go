@@ -41,7 +41,7 @@ func (c *card) useASCII() {
 // drawASCIINote names the variable for ASCII on the bottom border of the help, where every page has it.
 func (p *painter) drawASCIINote(help canvas.Area) {
 	note := "symbols garbled? set " + ascii.Variable + "=1"
-	if p.ui.state.IsASCII {
+	if p.ui.State.IsASCII {
 		note = "← → ↑ ↓ are arrow keys (" + ascii.Variable + ")"
 	}
 	inset(help, cornerWidth).Put(0, help.H-1, padded(note), style.Dim)

@@ -27,8 +27,8 @@ func (p *painter) captionRows() []string {
 	width, usualRows := layout.CaptionWidth(p.c.W), layout.CaptionLines(p.c.H)
 	// The upper half of the screen is for the cards and the picture.
 	limit := p.c.H/2 - maxFooterRows
-	caption := p.ui.state.comparisonsOfEach(p.s.Caption)
-	if !p.ui.state.HasQuestion {
+	caption := p.ui.State.comparisonsOfEach(p.s.Caption)
+	if !p.ui.State.HasQuestion {
 		return wrapCaption(caption, width, usualRows, limit)
 	}
 	const tableRows, resultRows = 1, 1

@@ -31,8 +31,8 @@ type card struct {
 }
 
 func (p *painter) newCard(n *scene.Node) *card {
-	c := &card{Card: p.s.Step.Cards[n.Name], node: n, facts: p.nodeFacts(n), keys: p.sceneKeys()}
-	if p.ui.state.IsASCII {
+	c := &card{Card: p.s.Step.Cards[n.Name], node: n, facts: p.s.Step.Facts.Nodes[n.Name], keys: p.sceneKeys()}
+	if p.ui.State.IsASCII {
 		c.useASCII()
 	}
 	return c
@@ -116,7 +116,7 @@ func (p *painter) isFaultyParticipant(node string) bool {
 // was committing any. A transaction stops being open when it begins to commit.
 func (p *painter) isCoordinating(n scene.Node) bool {
 	return slices.ContainsFunc(n.Roles, func(r scene.Role) bool {
-		isOpen := slices.Contains(p.nodeFacts(&n).OpenTxns, r.Txn)
+		isOpen := slices.Contains(p.s.Step.Facts.Nodes[n.Name].OpenTxns, r.Txn)
 		isRelevant := n.State == view.NodeDown || slices.Contains(p.s.Step.Focus.Txns, r.Txn)
 		return r.Part == scene.Coordinator && !isOpen && isRelevant
 	})

@@ -23,10 +23,10 @@ func (p *painter) drawCards() {
 	h := p.at.cards.H - boxBorders
 	rows := p.table
 	rowsAbove := 0
-	if c := p.selectedCard(); c != nil && p.ui.state.cards.scroll > 0 && c.allRows().height() > h {
+	if c := p.selectedCard(); c != nil && p.ui.State.cards.scroll > 0 && c.allRows().height() > h {
 		rows = c.allRows()
 		// The scroll position counts from 1, because 0 means not scrolled.
-		rowsAbove = min(p.ui.state.cards.scroll-1, rows.height()-h)
+		rowsAbove = min(p.ui.State.cards.scroll-1, rows.height()-h)
 		c.scrollNote = fmt.Sprintf("↑%d ↓%d ", rowsAbove, rows.height()-h-rowsAbove)
 	}
 	p.drawLabels(rows, -rowsAbove)
@@ -135,7 +135,7 @@ func (c *card) drawEntry(a canvas.Area, e *entry, y, rows int) {
 			a.Across(0, a.W, y, " ", e.band)
 			line = line.in(e.band)
 		case e.isDeciding:
-			line = line.in(e.decidingInk)
+			line = line.in(style.StrongGood)
 		}
 		c.cutLine(line).draw(a, c.textX, y+i, c.textWidth)
 	}
@@ -143,7 +143,7 @@ func (c *card) drawEntry(a canvas.Area, e *entry, y, rows int) {
 	case e.isDeciding && e.isMarked():
 		a.Put(0, y, decidingMark, style.BandAccent)
 	case e.isDeciding:
-		a.Put(0, y, decidingMark, e.decidingInk)
+		a.Put(0, y, decidingMark, style.StrongGood)
 	case e.isChanged && !e.isMarked():
 		a.Put(0, y, changeMark, cmp.Or(e.band, style.Accent))
 	}
@@ -236,7 +236,7 @@ func (p *painter) borderOf(n *scene.Node) (canvas.Frame, style.Ink) {
 		return canvas.Dashed, style.Doubt
 	case isInDoubt(n):
 		return canvas.Double, style.Doubt
-	case n.State == view.NodeRecovering, p.nodeFacts(n).HasDiskFault:
+	case n.State == view.NodeRecovering, p.s.Step.Facts.Nodes[n.Name].HasDiskFault:
 		return canvas.Round, style.Doubt
 	case slices.Contains(p.s.Step.Focus.Nodes, n.Name):
 		return canvas.Round, style.Dim
@@ -261,7 +261,7 @@ func (p *painter) stateLabel(n *scene.Node) span {
 		return span{scene.SideName(p.sideOf(n.Name)), style.Doubt}
 	case n.State != view.NodeUp:
 		return span{strings.ToUpper(n.State), style.Doubt}
-	case p.nodeFacts(n).HasDiskFault:
+	case p.s.Step.Facts.Nodes[n.Name].HasDiskFault:
 		return span{"DISK FAULT", style.Doubt}
 	case n.Draining:
 		// REMOVE NODE has begun.

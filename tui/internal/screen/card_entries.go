@@ -34,7 +34,6 @@ type entry struct {
 	numItems    int // the keys, locks or records that the card omits if the entry gets no row
 	isChanged   bool
 	isDeciding  bool      // it is the log record of the commit point
-	decidingInk style.Ink // in which it is then drawn
 	isSagaState bool      // it is the key in which a saga stores its state
 	band        style.Ink // the background of its first row, or noBand
 }

@@ -326,7 +326,6 @@ func TestPhasesOfTheSubject(t *testing.T) {
 	checkRule(t, "a service", partOf(p, phasePart, 2), "read by T1")
 	c.facts.Phases = both[1:]
 	checkRule(t, "a commit without votes", partOf(p, phasePart, 2), "T1 committed|as coordinator")
-	p.goodBand = style.BandGood
 	for tone, want := range map[diagram.Tone]style.Ink{
 		diagram.Good: style.BandGood, diagram.Doubt: style.BandDoubt, diagram.Bad: style.BandBad, diagram.Plain: style.BandAccent,
 	} {

@@ -63,7 +63,6 @@ func (p *painter) addLog(c *card) {
 		entries[i] = e
 		e.isChanged = r.Changed
 		e.isDeciding = p.isDeciding(c.node.Name, r)
-		e.decidingInk = p.decidingInk
 		e.order = p.orderOfRecord(log, i)
 		if t == topicLastWrite {
 			e.order = orderInLastWrite(log, i)
@@ -74,7 +73,7 @@ func (p *painter) addLog(c *card) {
 			text := c.newRecordText(r, p.headOf(r, columns))
 			e.brief = text.line(text.writes(), "")
 			if e.isDeciding {
-				e.brief = append(spans{{Text: decidingMark}}, e.brief...).in(p.decidingInk)
+				e.brief = append(spans{{Text: decidingMark}}, e.brief...).in(style.StrongGood)
 			}
 		}
 	}

@@ -50,7 +50,7 @@ func (p *painter) addReplicas(c *card) {
 		line := spans{{g.Name + " ", style.Strong}, role, {fmt.Sprint(" term ", r.Term), ink}, log}
 		order := unusual
 		switch {
-		case r.Role == view.RoleLeader && g.Name == p.facts().AnchorRange:
+		case r.Role == view.RoleLeader && g.Name == p.s.Step.Facts.AnchorRange:
 			// The participants ask this replica for the outcome.
 			order = anchorLeader
 		case slices.Equal(p.s.Step.Focus.Ranges, []string{g.Name}):

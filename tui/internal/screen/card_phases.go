@@ -49,7 +49,7 @@ func (p *painter) bandInk(t diagram.Tone) style.Ink {
 	switch t {
 	case diagram.Good:
 		// This is BandGood, except for the deprecated package panel, which predates that ink.
-		return p.goodBand
+		return style.BandGood
 	case diagram.Doubt:
 		return style.BandDoubt
 	case diagram.Bad:

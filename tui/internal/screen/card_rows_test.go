@@ -71,7 +71,7 @@ func TestScrolledTableIsAWindowOnAllRowsOfTheSelectedCard(t *testing.T) {
 		checkRule(t, "the first label", findAll(`^(\w+)`, rowsOf(p.c)[2]), []string{cmp.Or(textIf(c.above > 0, "disk"), "versions")})
 	}
 	ScrollBy(s, ui, 80, 24, -Bottom, plainStyles)
-	checkRule(t, "back at the top", ui.state.cards.scroll, 0)
+	checkRule(t, "back at the top", ui.State.cards.scroll, 0)
 	s.Step.Tables = tableOf(3)
 	checkRule(t, "a table is scrolled instead", painted(s, ui, 80, 24).scrollCard(1), false)
 	s.Step.Tables = nil
@@ -99,8 +99,8 @@ func TestSelectedCardIsEnlarged(t *testing.T) {
 	const usual = "n1:8+24 n2:32+24 n3:56+24"
 	for _, want := range []string{usual, "n1:8+20 n2:28+32 n3:60+20", "n2:8+72", usual} {
 		checkRule(t, "columns", columns(80), want)
-		checkRule(t, "is enlarged", ui.state.IsCardEnlarged(), want != usual)
-		ui.state.EnlargeCard()
+		checkRule(t, "is enlarged", ui.State.IsCardEnlarged(), want != usual)
+		ui.State.EnlargeCard()
 	}
 	checkRule(t, "the other cards fill an odd width", columns(81), "n1:8+20 n2:28+32 n3:60+21")
 	s.Step.Tables = tableOf(1)
@@ -108,20 +108,21 @@ func TestSelectedCardIsEnlarged(t *testing.T) {
 	s.Step.Tables = nil
 	ui.Focus.Panel = Diagram
 	checkRule(t, "no card is selected", columns(80), usual)
-	ui.state.SelectCard(true)
-	checkRule(t, "another card stays enlarged", ui.state.IsCardEnlarged(), true)
-	ui.state.SelectCard(false)
-	checkRule(t, "the size ends with the selection", ui.state.IsCardEnlarged(), false)
+	ui.State.SelectCard(true)
+	checkRule(t, "another card stays enlarged", ui.State.IsCardEnlarged(), true)
+	ui.State.SelectCard(false)
+	checkRule(t, "the size ends with the selection", ui.State.IsCardEnlarged(), false)
 }
 
 // The focus is on T1, and on n3 and then n2.
 func TestClaimsOfNodesToACard(t *testing.T) {
-	coordinates := func(txn uint64, tone diagram.Tone) []scene.Role {
-		return []scene.Role{{Txn: 1, Part: scene.Participant}, {Txn: txn, Part: scene.Coordinator, Tone: tone}}
+	coordinates := func(txn uint64) []scene.Role {
+		return []scene.Role{{Txn: 1, Part: scene.Participant}, {Txn: txn, Part: scene.Coordinator}}
 	}
 	for _, c := range []struct {
 		rule, phase string
 		n1          scene.Node
+		openTxns    []uint64
 		caption     []string
 		want        string // from the strongest claim to the weakest
 	}{
@@ -130,10 +131,10 @@ func TestClaimsOfNodesToACard(t *testing.T) {
 		{rule: "a replica", phase: scene.Replica, want: "n3 n2 n1"},
 		{rule: "a caption overrides a participant", phase: scene.Participant, caption: []string{""}, want: "n3 n2 n1"},
 		{rule: "and a coordinator", phase: scene.Coordinator, caption: []string{""}, want: "n3 n2 n1"},
-		{rule: "the cards stay during a commit", n1: scene.Node{Roles: coordinates(1, diagram.Plain)}, caption: []string{""}, want: "n1 n2 n3"},
-		{rule: "an open transaction", n1: scene.Node{Roles: coordinates(1, diagram.Dim)}, want: "n3 n2 n1"},
-		{rule: "another commit", n1: scene.Node{Roles: coordinates(2, diagram.Plain)}, want: "n3 n2 n1"},
-		{rule: "its crashed coordinator", n1: scene.Node{State: view.NodeDown, Roles: coordinates(2, diagram.Plain)}, want: "n1 n3 n2"},
+		{rule: "the cards stay during a commit", n1: scene.Node{Roles: coordinates(1)}, caption: []string{""}, want: "n1 n2 n3"},
+		{rule: "an open transaction", n1: scene.Node{Roles: coordinates(1)}, openTxns: []uint64{1}, want: "n3 n2 n1"},
+		{rule: "another commit", n1: scene.Node{Roles: coordinates(2)}, want: "n3 n2 n1"},
+		{rule: "its crashed coordinator", n1: scene.Node{State: view.NodeDown, Roles: coordinates(2)}, want: "n1 n3 n2"},
 	} {
 		s := sceneOf(3)
 		c.n1.Name = "n1"
@@ -142,6 +143,7 @@ func TestClaimsOfNodesToACard(t *testing.T) {
 		s.Step.Focus.Txns = []uint64{7, 1}
 		s.Step.Focus.Nodes = []string{"n3", "n2"}
 		s.Step.Cards["n1"] = scene.Card{Phase: scene.Phase{Role: c.phase}}
+		s.Step.Facts.Nodes = map[string]scene.NodeFacts{"n1": {OpenTxns: c.openTxns}}
 		checkRule(t, c.rule, nodesByClaim(s), c.want)
 	}
 	s := sceneOf(4)
@@ -202,7 +204,7 @@ func TestBordersOfAPartialCommitInAPartition(t *testing.T) {
 	s.Nodes[0].State = view.NodeDown
 	s.Nodes[1].State = scene.Isolated
 	s.Nodes[3] = scene.Node{Name: "n4", State: scene.Isolated, Tone: diagram.Doubt}
-	s.Nodes[4].Tone = diagram.Doubt
+	s.Step.Facts.Nodes = map[string]scene.NodeFacts{"n5": {HasDiskFault: true}}
 	s.Step.Focus.Nodes = []string{"n1", "n6"}
 	p := painted(s, new(UI), 150, 24)
 	checkRule(t, "titles", sketch(rowsOf(p.c)[1]),

@@ -51,7 +51,7 @@ func (p *painter) selectedCardSize() cardSize {
 	if p.selectedNode() < 0 || p.s.Step.Tables != nil {
 		return usualSize
 	}
-	return p.ui.state.cards.size
+	return p.ui.State.cards.size
 }
 
 // numCards returns how many nodes get a card.
@@ -97,6 +97,6 @@ func (p *painter) scrollCard(lines int) bool {
 		return false
 	}
 	// The scroll position counts rows from 1.
-	p.ui.state.cards.scroll = max(min(p.ui.state.cards.scroll+lines, hidden+1), 0)
+	p.ui.State.cards.scroll = max(min(p.ui.State.cards.scroll+lines, hidden+1), 0)
 	return true
 }

@@ -142,7 +142,7 @@ func TestLargeCardHasExactlyItsItems(t *testing.T) {
 	decoration := regexp.MustCompile(`^$|[╌─═]`)
 	forSeeds(t, 40, func(t *testing.T, r *rand.Rand) {
 		s, cards := randomCards(r, 3)
-		ui := &UI{Focus: Focus{Item: r.IntN(3)}, state: State{isCardSelected: true, cards: cardView{size: fullScreen}}}
+		ui := &UI{Focus: Focus{Item: r.IntN(3)}, State: State{isCardSelected: true, cards: cardView{size: fullScreen}}}
 		got := slices.DeleteFunc(cardRows(painted(s, ui, 100, 100), 0), decoration.MatchString)
 		want := cards[ui.Focus.Item].rows
 		checkEqual(t, "rows", strings.Join(got, "\n"), strings.Join(want, "\n"))
@@ -197,7 +197,7 @@ func TestStripHasTheNodesWithoutCards(t *testing.T) {
 		s := sceneOf(9)
 		byClaim := r.Perm(9)
 		node := func(i int) *scene.Node { return &s.Nodes[byClaim[i]] }
-		ui := &UI{Focus: Focus{Item: byClaim[0]}, state: State{isCardSelected: true}}
+		ui := &UI{Focus: Focus{Item: byClaim[0]}, State: State{isCardSelected: true}}
 		s.Step.Cards[node(1).Name] = scene.Card{Phase: scene.Phase{Role: scene.Coordinator}}
 		s.Step.Focus.Nodes = []string{node(2).Name, node(3).Name}
 		node(4).State = view.NodeDown

@@ -112,8 +112,7 @@ func (p *painter) newKeyText(c *card, i int) keyText {
 	k.isWrittenBySubject = slices.ContainsFunc(c.facts.Phases, hasCommitted) &&
 		slices.ContainsFunc(c.facts.Writes, func(w scene.Write) bool { return w.Key == k.Name })
 	k.showsWholeValues = k.topic == topicMarked || p.isSelected(c.node)
-	// A user who delivers each message can interleave several commits. Released tapes of such a
-	// run also wait for the name.
+	// A user who delivers each message can interleave several commits.
 	k.namesWriter = p.s.Step.Facts.IsAutoOff && c.namesSessions
 	k.label = k.Name
 	if keyfit.IsLong(k.Name) {

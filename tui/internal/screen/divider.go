@@ -62,7 +62,7 @@ func (p *painter) alarmLines() []spans {
 	a := p.account()
 	isAlarmOfThisAccount := a != nil && p.alarmSummarizesAccount() &&
 		p.s.Alarms[0].AccountOf == a.Txn
-	isWhole := !p.facts().LacksWrite
+	isWhole := !p.s.Step.Facts.LacksWrite
 	var text span
 	switch {
 	case (isAlarmOfThisAccount || p.listsAccount()) && isWhole && scene.IsRoutine(a):
@@ -76,7 +76,7 @@ func (p *painter) alarmLines() []spans {
 		return nil
 	default:
 		first := p.s.Alarms[0]
-		text = span{alarmMark(p.facts().IsSuccessAnnounced) + kvtext.Requote(first.Words), p.bandInk(first.Tone)}
+		text = span{alarmMark(p.s.Step.Facts.IsSuccessAnnounced) + kvtext.Requote(first.Words), p.bandInk(first.Tone)}
 		if !p.alarmSummarizesAccount() {
 			return []spans{{p.withOtherAlarms(text)}}
 		}
@@ -144,8 +144,8 @@ func (p *painter) dividerStatus() (label, text string) {
 	switch {
 	case numInFlight > 0 && hidesMessages:
 		return " ", phrase.Count(numInFlight, "message") + " in flight"
-	case p.ui.state.NumTerminals > 0:
-		return " ", phrase.Count(p.ui.state.NumTerminals, "terminal")
+	case p.ui.State.NumTerminals > 0:
+		return " ", phrase.Count(p.ui.State.NumTerminals, "terminal")
 	case s.Step.IsRunning:
 		return " now  ", s.Step.Next
 	case s.Offered != "":

@@ -27,8 +27,7 @@
 // transaction whose state the cards show, even after it has ended. UI.Focus is unrelated to both:
 // it is the item that the user has selected with Tab or the mouse.
 //
-// Packages scene and panel are public API, and cannot change. Package drive therefore passes newer
-// data in detail.Facts. If another program has built the scene, adapter.go infers that data.
+// A tone selects only a colour. No code of the screen may test one: the scene has a field for each fact.
 //
 // # Cards
 //

@@ -8,7 +8,7 @@ import (
 	"conclave/tui/internal/scene"
 )
 
-// deadlock returns a scene with a wait-for cycle of two transactions.
+// deadlock returns a scene with a wait-for cycle of two transactions, on nodes with disk faults.
 func deadlock(t testing.TB) *scene.Scene {
 	s := idle(t)
 	s.Now, s.Mode, s.Speed = 3*ms, scene.Playing, 2
@@ -43,6 +43,7 @@ func deadlock(t testing.TB) *scene.Scene {
 			Answer: "waits for T3, which holds bob", Tone: diagram.Doubt},
 		{Name: "main", Current: true},
 	}
+	s.Step.Facts.Nodes = map[string]scene.NodeFacts{"n1": {HasDiskFault: true}, "n2": {HasDiskFault: true}}
 	s.Events = sampleEvents()[:4]
 	return s
 }

@@ -25,7 +25,7 @@ import (
 // footerRows returns the rows of the footer: the key hints, and below them the prompt if it is
 // shown.
 func (p *painter) footerRows() int {
-	if p.ui.state.Prompt.IsShown {
+	if p.ui.State.Prompt.IsShown {
 		return 2
 	}
 	return 1
@@ -38,12 +38,12 @@ func (p *painter) footerTop() int { return p.c.H - p.footerRows() }
 // prompt, the hints and the line share one row.
 func (p *painter) drawFooter() {
 	p.drawFeedback()
-	footer, prompt := rowsFrom(p.c.All(), p.footerTop(), p.footerRows()), &p.ui.state.Prompt
+	footer, prompt := rowsFrom(p.c.All(), p.footerTop(), p.footerRows()), &p.ui.State.Prompt
 	footer.Fill(style.Text)
 	filter := OpenFilter(p.ui)
 	// The list of results takes the keys from the line on which it was opened.
 	hasLine := p.ui.Command.Open && !p.listsResults()
-	notice := p.ui.state.FooterNotice
+	notice := p.ui.State.FooterNotice
 	input := rowsFrom(footer, footer.H-1, 1)
 	if isTyping := hasLine || filter != nil; prompt.IsShown || !isTyping {
 		drawHints(footer, p.ui.Hints, notice)
@@ -63,7 +63,7 @@ func (p *painter) drawFooter() {
 
 // drawBanner draws State.Banner, which must not be empty, as a band above the footer.
 func (p *painter) drawBanner() {
-	lines := phrase.Break(p.ui.state.Banner, p.c.W-2*edgeWidth)
+	lines := phrase.Break(p.ui.State.Banner, p.c.W-2*edgeWidth)
 	a := rowsFrom(p.c.All(), p.footerTop()-len(lines), len(lines))
 	a.Fill(style.BandBad)
 	for y, line := range lines {
@@ -112,7 +112,7 @@ func (p *painter) drawInput(a canvas.Area, label string, in Input) int {
 // drawCommandLine draws the command line or the prompt, and above it a syntax error, the earlier
 // lines of a SQL statement, or the completions.
 func (p *painter) drawCommandLine(a canvas.Area) {
-	cmd, prompt := &p.ui.Command, &p.ui.state.Prompt
+	cmd, prompt := &p.ui.Command, &p.ui.State.Prompt
 	label, note := ": ", span{cmd.Note, style.Doubt}
 	if prompt.IsOpen {
 		label = prompt.Label
@@ -137,7 +137,7 @@ func (p *painter) drawCommandLine(a canvas.Area) {
 // suggestion returns the text after the cursor, which names the statement that tab types; or nil.
 func (p *painter) suggestion() spans {
 	const intro = "  tab types "
-	prompt := &p.ui.state.Prompt
+	prompt := &p.ui.State.Prompt
 	switch {
 	case prompt.Purpose != "":
 		return spans{
@@ -145,7 +145,7 @@ func (p *painter) suggestion() spans {
 			{prompt.Suggestion, style.Accent},
 			{", which " + prompt.Purpose, style.Dim},
 		}
-	case prompt.Suggestion != "" && prompt.Suggestion == p.facts().Fix:
+	case prompt.Suggestion != "" && prompt.Suggestion == p.s.Step.Facts.Fix:
 		return spans{{intro + "the fix", style.Dim}}
 	case prompt.Suggestion != "" && len(p.s.Step.Results) > 0:
 		// While there are no results, their area shows the suggestion already.

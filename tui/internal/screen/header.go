@@ -57,7 +57,7 @@ func (p *painter) clusterSummaries() []string {
 	}
 	short := prefix + cmp.Or(p.s.Step.ShortProtocol, p.s.Protocol)
 	level := p.s.Isolation
-	if p.facts().IsPessimistic {
+	if p.s.Step.Facts.IsPessimistic {
 		level += ", pessimistic"
 	}
 	return []string{
@@ -92,7 +92,7 @@ func (p *painter) modeLabel() (string, style.Ink) {
 	case scene.ScriptFailed:
 		return "✗ failed", style.Bad
 	case scene.Free:
-		if p.ui.state.Prompt.IsClockHeld {
+		if p.ui.State.Prompt.IsClockHeld {
 			return "▷ clock held", style.Doubt
 		}
 		return "▷ interactive", style.Text

@@ -18,13 +18,13 @@ import (
 func (p *painter) helpLines(w int) (lines []displayLine) {
 	const frameRows = 6 // the footer, and the overlay's borders and padding
 	height := p.c.H - frameRows
-	if join := p.ui.state.JoinHelp; join != nil {
+	if join := p.ui.State.JoinHelp; join != nil {
 		lines = append(textLines(join, w), newLine())
 	}
-	if terms := p.ui.state.Terms; terms != nil {
+	if terms := p.ui.State.Terms; terms != nil {
 		terms = slices.Clone(terms)
 		for i := range terms {
-			terms[i].Key = p.ui.state.comparisons(terms[i].Key)
+			terms[i].Key = p.ui.State.comparisons(terms[i].Key)
 		}
 		lines = append(lines, termLines(terms, w, height-len(lines))...)
 		lines = append(lines, newLine())

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/explain/sequence"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -39,7 +38,7 @@ func (p *painter) listKeys() []string {
 	}
 	for _, d := range append([]*diagram.Diagram{s.Diagram, s.Step.Diagram}, s.Step.Diagrams...) {
 		if d != nil {
-			keys = append(keys, sequence.OfDiagram(d).LongKeys()...)
+			keys = append(keys, d.Chart().LongKeys()...)
 		}
 	}
 	for _, w := range s.WaitFor {

@@ -107,7 +107,7 @@ func (p *painter) layOut() {
 
 // sharedRows returns the rows that the table's parts, the picture and the text divide.
 func (p *painter) sharedRows() int {
-	footerRows := layout.FooterRows(p.c.H, p.ui.state.Prompt.IsShown)
+	footerRows := layout.FooterRows(p.c.H, p.ui.State.Prompt.IsShown)
 	return p.c.H - headerRows - p.stripRows() - p.borderRows() - footerRows
 }
 
@@ -172,7 +172,7 @@ func (p *painter) layOutText() {
 		p.accountSteps = p.accountLines(max(free, minRegionRows))
 		return
 	}
-	if !p.ui.state.HidesCaption {
+	if !p.ui.State.HidesCaption {
 		p.caption = p.captionRows()
 	}
 	p.schedule = p.scheduleLines()
@@ -180,7 +180,7 @@ func (p *painter) layOutText() {
 
 // hasCaptions reports whether this step or another one may show a caption.
 func (p *painter) hasCaptions() bool {
-	return len(p.s.Script.Lines)+len(p.s.Caption) > 0 && !p.ui.state.HidesCaption
+	return len(p.s.Script.Lines)+len(p.s.Caption) > 0 && !p.ui.State.HidesCaption
 }
 
 func (p *painter) textClaim() claim {

@@ -24,7 +24,7 @@ const listRows = 12
 
 func (p *painter) eventList() picture {
 	pic := picture{title: "[events]", note: "f filters", defaultTop: Bottom, wantedHeight: listRows}
-	events, found := p.matchingEvents(p.ui.state.searchedEvents)
+	events, found := p.matchingEvents(p.ui.State.searchedEvents)
 	pic.note = cmp.Or(found.String(), pic.note)
 	pic.lines = found.orNoMatch(eventLines(events))
 	return pic
@@ -125,9 +125,8 @@ func hideExpected(text string) string {
 func (p *painter) sessionList() picture {
 	pic := picture{title: "[sessions]", wantedHeight: min(titleRows+len(p.s.Sessions), listRows)}
 	var rows []resultRow
-	facts := p.facts()
 	for i := range p.s.Sessions {
-		rows = append(rows, sessionRow(&p.s.Sessions[i], &facts))
+		rows = append(rows, sessionRow(&p.s.Sessions[i], &p.s.Step.Facts))
 	}
 	cols := measureResults(rows, p.c.W)
 	for i := range rows {

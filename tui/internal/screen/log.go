@@ -91,8 +91,7 @@ func (p *painter) headOf(r *scene.Record, c logColumns) recordHead {
 // isDimmed reports whether a record is of an earlier transaction, which the screen is not about. A
 // LOAD is about all its transactions.
 func (p *painter) isDimmed(r *scene.Record) bool {
-	facts := &p.s.Step.Facts
-	return facts.IsFromDriver && p.s.Load == nil && r.Txn != 0 && !facts.IsCurrent[r.Txn]
+	return p.s.Load == nil && r.Txn != 0 && !p.s.Step.Facts.IsCurrent[r.Txn]
 }
 
 // isDeciding reports whether a record on a node's disk is the one that the diagram marks as the
@@ -109,7 +108,7 @@ func (p *painter) reservesBold() bool {
 	if len(p.s.Step.Facts.DecidingLSN) == 0 {
 		return false
 	}
-	return p.st.Open(style.Accent) == p.st.Open(p.decidingInk)
+	return p.st.Open(style.Accent) == p.st.Open(style.StrongGood)
 }
 
 // with returns the head, followed by data unless that is "".

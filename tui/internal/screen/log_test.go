@@ -11,7 +11,6 @@ import (
 func TestInkOfRecords(t *testing.T) {
 	p := &painter{s: new(scene.Scene)}
 	facts := &p.s.Step.Facts
-	facts.IsFromDriver = true
 	facts.IsCurrent = map[uint64]bool{2: true}
 	for name, test := range map[string]struct {
 		record scene.Record

@@ -19,14 +19,15 @@ import (
 // message is a scene.Message with its drawing state.
 type message struct {
 	*scene.Message
-	isSelected  bool   // by the user
-	isListed    bool   // the latest statement is MESSAGES, and its table has this message
-	isFinished  bool   // delivered, refused or lost in the last step
-	isRejection bool   // a Raft reply that rejects an entry or denies a vote
-	isHeartbeat bool   // it is dim even when new
-	progress    int    // the distance travelled, from 0 to fullProgress
-	prefix      string // names the sender or receiver if it has no card
+	isSelected bool   // by the user
+	isListed   bool   // the latest statement is MESSAGES, and its table has this message
+	isFinished bool   // delivered, refused or lost in the last step
+	progress   int    // the distance travelled, from 0 to fullProgress
+	prefix     string // names the sender or receiver if it has no card
 }
+
+// isHeartbeat reports whether m is a Raft heartbeat, which is dim even when it is new.
+func (m *message) isHeartbeat() bool { return m.Kind == view.MsgHeartbeat }
 
 // fullProgress is the progress of a message that has reached its receiver.
 const fullProgress = 1000
@@ -37,7 +38,7 @@ func (p *painter) messageInFlight(i int) message {
 	mark := scene.Mark{Kind: scene.MarkMessage, Name: fmt.Sprint("m", m.ID)}
 	return message{
 		Message: m, isSelected: p.ui.Focus == Focus{Wire, i}, progress: p.progressOf(m),
-		isListed: slices.Contains(p.s.Step.Marks, mark), isHeartbeat: p.isHeartbeat(m),
+		isListed: slices.Contains(p.s.Step.Marks, mark),
 	}
 }
 
@@ -133,7 +134,7 @@ func (m message) ink() style.Ink {
 		return style.BandAccent
 	case m.hasFailed():
 		return style.Bad
-	case m.isHeartbeat:
+	case m.isHeartbeat():
 		return style.Dim
 	}
 	return highlight(inkOf(m.Tone), m.Changed || m.isFinished)

@@ -34,7 +34,7 @@ func (p *painter) wrapNotice() []spans {
 
 // howToBeginLines returns the lines that tell the user how to begin, for a screen without results.
 func (p *painter) howToBeginLines() (lines []displayLine) {
-	prompt := &p.ui.state.Prompt
+	prompt := &p.ui.State.Prompt
 	switch {
 	case p.s.Notice != "", len(p.s.Caption) > 0, p.s.Traffic != nil, p.isPlayingSchedule():
 		// The user has already begun.
@@ -42,7 +42,7 @@ func (p *painter) howToBeginLines() (lines []displayLine) {
 	case p.ui.Opening != nil && p.s.Mode == scene.Playing:
 		// The lesson begins by itself.
 		return nil
-	case p.facts().LacksCaptions:
+	case p.s.Step.Facts.LacksCaptions:
 		return []displayLine{dimLine("press space to start. For captions, add lines such as  SAY Bob pays Joe.")}
 	case len(p.s.Script.Lines) > 0:
 		return []displayLine{dimLine("press space to start")}
@@ -84,11 +84,11 @@ func (b Button) span() span { return span{"[" + b.Label + "]", style.Accent} }
 // group starts a new line, and so does a group that does not fit.
 func (p *painter) buttonLines() (lines []displayLine) {
 	w := p.lineWidth()
-	if note := p.ui.state.Prompt.Note; note != "" {
+	if note := p.ui.State.Prompt.Note; note != "" {
 		const maxRows = 2
 		lines = newLines(spans{{note, style.Strong}}.wrap(w, 0, maxRows))
 	}
-	for i, g := range p.ui.state.Prompt.Buttons {
+	for i, g := range p.ui.State.Prompt.Buttons {
 		var group spans
 		if g.Subject != "" {
 			group = spans{{g.Subject + " ", style.Text}}
@@ -118,7 +118,7 @@ func ButtonAt(s *scene.Scene, ui *UI, w, h, x, y int, st *style.Styles) (Button,
 		return Button{}, false
 	}
 	clicked := lines[row].spanAt(x - changeMarkWidth)
-	for _, g := range ui.state.Prompt.Buttons {
+	for _, g := range ui.State.Prompt.Buttons {
 		for _, b := range g.Buttons {
 			// Labels are unique, so the span identifies the button.
 			if b.span() == clicked {

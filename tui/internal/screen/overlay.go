@@ -138,7 +138,7 @@ func (p *painter) drawOverlay(o *Overlay) {
 // notice that the latest key has caused, because the overlays cover the results.
 func (p *painter) feedbackLines() (lines []displayLine) {
 	const maxRows = 3
-	feedback, w := p.ui.state.Feedback, p.lineWidth()
+	feedback, w := p.ui.State.Feedback, p.lineWidth()
 	coversResults := func(o Overlay) bool { return o.Kind != Words }
 	if !slices.ContainsFunc(p.ui.Overlays, coversResults) {
 		return nil

@@ -104,8 +104,8 @@ func (p *painter) recordLines(node string, records []scene.Record) (lines []disp
 		r := &records[i]
 		line := displayLine{spans: p.headOf(r, cols).inFull(r), isChanged: r.Changed, entry: numberedEntry(r.LSN)}
 		if p.isDeciding(node, r) {
-			line.spans = line.in(p.decidingInk)
-			line.mark = span{decidingMark, p.decidingInk}
+			line.spans = line.in(style.StrongGood)
+			line.mark = span{decidingMark, style.StrongGood}
 		}
 		lines = append(lines, line)
 	}

@@ -39,13 +39,7 @@ func init() {
 	}
 }
 
-func kindOf(o *Overlay) *viewKind {
-	if int(o.Kind) >= len(viewKinds) {
-		// Package panel lets a program build an overlay of any Kind.
-		return &viewKind{lines: (*painter).textView}
-	}
-	return &viewKinds[o.Kind]
-}
+func kindOf(o *Overlay) *viewKind { return &viewKinds[o.Kind] }
 
 // ownFilter is a filter that ends when its view closes.
 func ownFilter(_ *UI, o *Overlay) *Input { return &o.filter }

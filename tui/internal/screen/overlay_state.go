@@ -55,11 +55,11 @@ func LiveView(ui *UI) *Overlay {
 		}
 	}
 	if ui.Filter.Text == "" || ui.Focus.Panel != Events {
-		ui.state.searchedEvents = nil
-	} else if ui.state.searchedEvents == nil {
-		ui.state.searchedEvents = &Overlay{Kind: AllEvents}
+		ui.State.searchedEvents = nil
+	} else if ui.State.searchedEvents == nil {
+		ui.State.searchedEvents = &Overlay{Kind: AllEvents}
 	}
-	return ui.state.searchedEvents
+	return ui.State.searchedEvents
 }
 
 // LastRead returns the scene for which a live view was last read, or nil if it has not been read with

@@ -87,7 +87,7 @@ func TestDiagramOverlayPinsItsNodesAndMarksNewRows(t *testing.T) {
 	for newFrom, want := range map[uint64]string{0: "[]", 2: "[NEW NEWER]"} {
 		ui := &UI{
 			Overlays: []Overlay{{Kind: TxnDiagram, Picture: d, Scroll: Bottom}},
-			state:    State{Prompt: Prompt{IsShown: true}},
+			State:    State{Prompt: Prompt{IsShown: true}},
 		}
 		p := painted(&scene.Scene{NewFrom: newFrom, Diagram: diagramOf(2, "1 n1 note")}, ui, 80, 20)
 		checkRule(t, "new rows", findAll(`(?m)^│ ▸.* ([A-Z]+)`, p.c.Text()), want)

@@ -207,6 +207,7 @@ func TestCardNamesItsMostSevereState(t *testing.T) {
 			Cuts: []scene.Cut{{Nodes: []string{"n1"}}, {Nodes: []string{"n2", "n3"}}},
 		},
 	}
+	s.Step.Facts.Nodes = map[string]scene.NodeFacts{"n2": {HasDiskFault: true}}
 	p := painterOf(s, new(UI))
 	for _, c := range []struct {
 		node  scene.Node
@@ -227,7 +228,7 @@ func TestCardNamesItsMostSevereState(t *testing.T) {
 			canvas.Round,
 		},
 		{
-			scene.Node{State: view.NodeUp, Tone: diagram.Doubt, Draining: true},
+			scene.Node{Name: "n2", State: view.NodeUp, Draining: true},
 			"DISK FAULT",
 			canvas.Round,
 		},

@@ -260,7 +260,7 @@ func (p *painter) timeline() picture {
 // first rows from scrolling out of view.
 func (p *painter) timelinePage(w int) timeline.Page {
 	const stripRows, verdictRows, dividerRows, resultRows = 1, 1, 1, 1
-	footerRows := layout.FooterRows(p.c.H, p.ui.state.Prompt.IsShown)
+	footerRows := layout.FooterRows(p.c.H, p.ui.State.Prompt.IsShown)
 	otherRows := headerRows + stripRows + titleRows + verdictRows + dividerRows + resultRows +
 		len(p.caption) + footerRows
 	fits := func(page timeline.Page) bool {

@@ -33,12 +33,12 @@ func formatLines(lines []displayLine) string {
 var features = map[string]func(*scene.Scene, *UI){
 	"steps": func(s *scene.Scene, ui *UI) {
 		s.Step.Facts.Account = accountOf(nil, nil)
-		ui.state.ShowsSteps = true
+		ui.State.ShowsSteps = true
 	},
 	"[events]":  func(_ *scene.Scene, ui *UI) { ui.Focus.Panel = Events },
 	"[wire]":    func(_ *scene.Scene, ui *UI) { ui.Focus.Panel = Wire },
 	"[diagram]": func(_ *scene.Scene, ui *UI) { ui.Focus.Panel = Diagram },
-	"prompt":    func(_ *scene.Scene, ui *UI) { ui.state.Prompt.IsShown = true },
+	"prompt":    func(_ *scene.Scene, ui *UI) { ui.State.Prompt.IsShown = true },
 	"HELP":      func(s *scene.Scene, _ *UI) { s.Step.Tables = tableOf(12) },
 	"commits/s": func(s *scene.Scene, _ *UI) { s.Traffic = new(traffic.Report) },
 	"timeline":  func(s *scene.Scene, _ *UI) { s.Timeline = new(timeline.Timeline) },
@@ -99,9 +99,9 @@ func TestNoPartOfTheScreenCoversAnother(t *testing.T) {
 		s, _ := randomCards(r, pick(r, 3, 6))
 		ui := &UI{
 			Hints: []Hint{{"?", "keys"}},
-			state: State{isCardSelected: r.IntN(3) == 0, HidesCaption: r.IntN(4) == 0},
+			State: State{isCardSelected: r.IntN(3) == 0, HidesCaption: r.IntN(4) == 0},
 		}
-		ui.state.cards.size = cardSize(r.IntN(3))
+		ui.State.cards.size = cardSize(r.IntN(3))
 		s.Step.Results = []scene.Result{{Answer: "answer", IsNew: true}}
 		features[pick(r, "steps", "HELP", "timeline", "saga", "wait-for", "message", "[events]")](s,
 			ui)
@@ -115,9 +115,9 @@ func TestNoPartOfTheScreenCoversAnother(t *testing.T) {
 			textIf(s.Alarms != nil, "end."),
 			textIf(s.Step.Schedule.Steps != nil, "PLAY ✓c1\norder c1\nvalues A=1\n"),
 			"answer",
-			textIf(s.Caption != nil && !ui.state.HidesCaption, "┃ one\n┃ two\n"),
+			textIf(s.Caption != nil && !ui.State.HidesCaption, "┃ one\n┃ two\n"),
 		}
-		if ui.state.ShowsSteps {
+		if ui.State.ShowsSteps {
 			want = []string{want[0], "1. Step.\n2. Step.\n"}
 		}
 		rows := rowsOf(p.c)
@@ -127,7 +127,7 @@ func TestNoPartOfTheScreenCoversAnother(t *testing.T) {
 		checkEqual(t, "nodes of\n"+top,
 			len(findAll(`(n\d)`, top))+findNumber(`(\d) more node`, top), len(s.Nodes))
 		checkEqual(t, "a hidden caption is shown",
-			ui.state.HidesCaption && slices.Contains(rows, "┃ one"), false)
+			ui.State.HidesCaption && slices.Contains(rows, "┃ one"), false)
 		least := minRegionRows
 		if p.picture.isSequence {
 			least = len(s.Network.Messages)
@@ -156,7 +156,7 @@ func TestListedStepsLeaveTheDiagramARowForEach(t *testing.T) {
 		for i := range a.Steps {
 			a.Steps[i].Text = strings.Repeat("word ", numWords) + "end"
 		}
-		text := painted(s, &UI{state: State{ShowsSteps: true, Prompt: Prompt{IsShown: true}}},
+		text := painted(s, &UI{State: State{ShowsSteps: true, Prompt: Prompt{IsShown: true}}},
 			80, 28).c.Text()
 		checkRule(t, "numbers beside the diagram of\n"+text, findAll(`(\d)\. [│├]`, text), want)
 		checkRule(t, "whole steps", strings.Count(text, "end"), 7)
@@ -198,10 +198,13 @@ func TestLongTimelineKeepsItsVerdictInView(t *testing.T) {
 	}
 }
 
-func TestReleasedPaintingHasNoNewInk(t *testing.T) {
+func TestBandOfACommitHasItsOwnInk(t *testing.T) {
 	s, st := sceneOf(1), style.New("dark", style.True)
 	s.Step.Cards["n1"] = scene.Card{
 		Phase: scene.Phase{Role: scene.Coordinator, Tone: diagram.Good},
+	}
+	s.Step.Facts.Nodes = map[string]scene.NodeFacts{
+		"n1": {IsCoordinator: true, Phases: []scene.RolePhase{{Role: scene.Coordinator, Tone: diagram.Good}}},
 	}
 	inkOfBand := func(c *canvas.Canvas) style.Ink {
 		runs := c.Runs(2, st)
@@ -209,8 +212,6 @@ func TestReleasedPaintingHasNoNewInk(t *testing.T) {
 		return runs[len(runs)-2].Ink
 	}
 	checkRule(t, "Paint", inkOfBand(Paint(s, new(UI), 60, 24, st)), style.BandGood)
-	checkRule(t, "PaintWithoutBandGood", inkOfBand(PaintWithoutBandGood(s, new(UI), 60, 24, st)),
-		style.BandAccent)
 }
 
 func TestCachesFollowTheirContentAndTheWidth(t *testing.T) {
@@ -385,7 +386,7 @@ func TestCardsGiveWayToATallPictureUnlessItIsAboutThem(t *testing.T) {
 		size    cardSize
 		want    int
 	}{{"requested", usualSize, 0}, {"requested", halfScreen, 3}, {"PLAY", usualSize, 3}} {
-		s, ui := sceneOf(3), &UI{state: State{isCardSelected: true, cards: cardView{size: c.size}}}
+		s, ui := sceneOf(3), &UI{State: State{isCardSelected: true, cards: cardView{size: c.size}}}
 		s.Timeline = &timeline.Timeline{Actors: []string{"a"}, Rows: make([]timeline.Row, 30)}
 		features[c.feature](s, ui)
 		checkRule(t, fmt.Sprint("cards for ", c),
@@ -397,7 +398,7 @@ func TestClickMissesWhatIsNotDrawn(t *testing.T) {
 	s := sceneOf(2)
 	s.Diagram = diagramOf(1, "1 n1>n2 A")
 	ui := &UI{
-		state: State{
+		State: State{
 			Prompt: Prompt{Buttons: []ButtonGroup{{Buttons: []Button{{Label: "KILL n1"}}}}},
 		},
 	}

@@ -139,14 +139,11 @@ func (p *painter) rpcs() (list []rpc) {
 			all = append(all, m)
 		}
 	}
-	rejects := p.facts().IsRejection
 	for i := range p.s.Raft.Finished {
 		m := &p.s.Raft.Finished[i]
 		all = append(all, message{
-			Message:     m,
-			isFinished:  true,
-			isHeartbeat: p.isHeartbeat(m),
-			isRejection: rejects[i],
+			Message:    m,
+			isFinished: true,
 		})
 	}
 	slices.SortStableFunc(all, func(a, b message) int { return cmp.Compare(a.ID, b.ID) })
@@ -245,7 +242,7 @@ func (r *rpc) importance() int {
 		return background
 	case r.hasFailed():
 		return failed
-	case r.isRejection:
+	case r.IsRejection:
 		// A rejection explains the retry that follows it.
 		return explanatory
 	}
@@ -262,7 +259,7 @@ func idleHeartbeats(t *rafttable.Table) (r rpc, ok bool) {
 		}
 	}
 	text := "Heartbeat every " + phrase.Duration(t.Heartbeat)
-	r.message = message{Message: &scene.Message{Words: text}, isFinished: true, isHeartbeat: true}
+	r.message = message{Message: &scene.Message{Words: text, Kind: view.MsgHeartbeat}, isFinished: true}
 	r.from = []string{t.Leader}
 	return r, t.Leader != "" && r.to != nil
 }

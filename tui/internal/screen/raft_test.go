@@ -78,7 +78,7 @@ func TestRaftArrowsMergeWithoutReordering(t *testing.T) {
 func TestLeastImportantRaftArrowsAreHiddenFirst(t *testing.T) {
 	s := &scene.Scene{Raft: &scene.Raft{Finished: []scene.Message{
 		{RPC: scene.ReadIndexRound, Kind: view.MsgHeartbeat},
-		{RPC: "Rejected", Tone: diagram.Bad},
+		{RPC: "Rejected", IsRejection: true},
 		{RPC: "Older"},
 		{RPC: "Newer"},
 		{RPC: "Lost", Fate: scene.Lost, Tone: diagram.Bad},
@@ -157,7 +157,7 @@ func TestArrowShowsHowFarItsMessageHasCome(t *testing.T) {
 		message{Message: long, isSelected: true}.label(9), "[PREPARE…")
 	checkRule(t, "and its node", message{Message: long, prefix: "to n9: "}.label(9), "to n9: P…")
 	dim := &scene.Scene{
-		Network: scene.Network{Messages: []scene.Message{{Tone: diagram.Dim, Changed: true}}},
+		Network: scene.Network{Messages: []scene.Message{{Kind: view.MsgHeartbeat, Changed: true}}},
 	}
 	for m, want := range map[message]style.Ink{
 		{Message: long, isListed: true}:                 style.BandAccent,

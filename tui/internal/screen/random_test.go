@@ -7,6 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	_ "conclave/engine/enginetest/steady"
+	"conclave/explain/sequence"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
@@ -93,12 +94,43 @@ func randomScene(t *rapid.T, diagrams []*diagram.Diagram) *scene.Scene {
 				Answer:    randomText(t),
 				Detail:    randomText(t),
 				Tone:      randomTone(t),
+				Status:    randomStatus(t),
 				IsNew:     randomBool(t),
 			}
 		}),
 	}
 	s.Step.Focus.Nodes, s.Step.Focus.Keys = []string{"n9", "n2"}, randomTexts(t, 3)
+	addRandomFacts(t, s)
 	return s
+}
+
+func addRandomFacts(t *rapid.T, s *scene.Scene) {
+	facts := &s.Step.Facts
+	facts.Nodes = map[string]scene.NodeFacts{}
+	for _, n := range s.Nodes {
+		node := scene.NodeFacts{HasDiskFault: randomBool(t)}
+		for _, role := range n.Roles {
+			if randomBool(t) {
+				node.OpenTxns = append(node.OpenTxns, role.Txn)
+			}
+		}
+		facts.Nodes[n.Name] = node
+	}
+	facts.SessionStatus = map[string]scene.Status{}
+	for _, session := range s.Sessions {
+		facts.SessionStatus[session.Name] = randomStatus(t)
+	}
+	kinds := rapid.SampledFrom([]sequence.Kind{sequence.Message, sequence.Lost, sequence.Refused})
+	for _, m := range s.Network.Last {
+		facts.Tail.Messages = append(facts.Tail.Messages, sequence.Event{
+			Kind: kinds.Draw(t, "kind"), Subject: sequence.SubjectCluster, Labels: []string{m.Words},
+			From: m.From, To: m.To, Seq: 1 << 40, EndSeq: 1 << 40, Time: m.At, EndTime: m.At,
+		})
+	}
+}
+
+func randomStatus(t *rapid.T) scene.Status {
+	return scene.Status(rapid.IntRange(0, int(scene.Failed)).Draw(t, "status"))
 }
 
 func randomNode(t *rapid.T) scene.Node {

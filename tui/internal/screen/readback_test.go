@@ -315,7 +315,7 @@ func TestClickFindsTheMessageOrOfferThatIsDrawn(t *testing.T) {
 			}
 			s.Network.Messages = append(s.Network.Messages, m)
 			offer := Button{Label: fmt.Sprint("é", i), Statement: fmt.Sprint(i)}
-			ui.state.Prompt.Buttons = append(ui.state.Prompt.Buttons,
+			ui.State.Prompt.Buttons = append(ui.State.Prompt.Buttons,
 				ButtonGroup{Subject: "n1→n2", Buttons: []Button{offer}})
 		}
 		ui.Focus = Focus{Wire, r.IntN(3)}

@@ -122,7 +122,7 @@ func (c resultColumns) sharedLine(first, second *resultRow, w int) (line display
 	text := append(spans{{first.Statement, style.Text}}, answerOf(first)...)
 	text = append(text, span{"; ", style.Dim}, span{second.Session + ": ", style.Strong})
 	room := w - text.width() - answerOf(second).width()
-	if room < minStatementWidth || second.status.IsProblem() {
+	if room < minStatementWidth || second.Status.IsProblem() {
 		return displayLine{}, false
 	}
 	text = append(text, span{cutStatement(c.keys, second.Statement, room), style.Text})
@@ -140,7 +140,7 @@ func (p *painter) lastResultLines(r resultRow, cols resultColumns, w, freeRows i
 	}
 	rows := 1
 	isLong := cols.statementColumn()+phrase.Width(r.Statement+r.Answer)+answerArrowWidth > w
-	if isLong || (r.status.IsProblem() && !isExplained) {
+	if isLong || (r.Status.IsProblem() && !isExplained) {
 		// It takes two rows even if none is free.
 		rows = clamp(freeRows, 2, 3)
 	} else if r.IsTrivial || isExplained {
@@ -151,7 +151,7 @@ func (p *painter) lastResultLines(r resultRow, cols resultColumns, w, freeRows i
 	const lossPerRow = 20
 	textPerRow := w - lossPerRow
 	// The statement gets what the reason leaves, but at least half a row.
-	if r.status.IsProblem() && r.Detail != "" && !isExplained {
+	if r.Status.IsProblem() && r.Detail != "" && !isExplained {
 		cols.maxStatement = max(rows*textPerRow-phrase.Width(r.Detail), w/2)
 	}
 	unwrappedWidth := w + (rows-1)*textPerRow

@@ -57,7 +57,7 @@ func SetResults(o *Overlay, log resultlog.Log, s *scene.Scene) {
 		if session := &s.Sessions[i]; slices.Contains(s.Step.Waiting, session.Name) && !session.Saga {
 			row := sessionRow(session, statuses)
 			txn, _ := phrase.ParseTxn(session.Txn)
-			list.rows = append(list.rows, resultlog.Row{Result: row.Result, Status: row.status, TxnID: txn})
+			list.rows = append(list.rows, resultlog.Row{Result: row.Result, TxnID: txn})
 		}
 	}
 	if old := o.results; old == nil || o.cursor >= len(old.rows)-1 {
@@ -88,10 +88,6 @@ func (l *resultList) title() string {
 // layOut returns a blank line for each row that matches filter. Formatting thousands of rows would
 // make the user wait, so drawResultRows formats only those that the viewport shows.
 func (l *resultList) layOut(filter string) ([]displayLine, searchResult) {
-	if l == nil {
-		// Package panel lets a program build an overlay of any Kind.
-		return nil, searchResult{}
-	}
 	l.search(filter)
 	found := searchResult{filter, "result", l.count}
 	if len(l.rows) == 0 {
@@ -148,7 +144,7 @@ const cursorWidth = 1
 
 // brightRow returns a row in the inks of a new result. Those of an earlier one would hide its tone.
 func brightRow(r *resultlog.Row) resultRow {
-	row := resultRow{Result: r.Result, status: r.Status}
+	row := resultRow{Result: r.Result}
 	row.IsNew = true
 	return row
 }

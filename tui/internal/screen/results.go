@@ -20,7 +20,6 @@ import (
 // resultRow is a statement with its result.
 type resultRow struct {
 	scene.Result
-	status    scene.Status
 	numJoined int // how many earlier results joinResults has put before its statement
 }
 
@@ -35,15 +34,15 @@ func (r resultRow) isNewClusterResult() bool {
 func sessionRow(s *scene.Session, facts *scene.Facts) resultRow {
 	r := scene.Result{
 		Session: s.Name, Txn: s.Txn, Statement: s.Statement, Answer: s.Answer, Detail: s.More,
-		Tone: s.Tone, IsNew: s.Changed,
+		Status: facts.SessionStatus[s.Name], Tone: s.Tone, IsNew: s.Changed,
 	}
-	return resultRow{Result: r, status: facts.SessionStatus[s.Name]}
+	return resultRow{Result: r}
 }
 
 // resultRows returns the finished statements, oldest first, and the waiting ones. If the dashboard
 // has run no statement itself, as on a server, each session's last statement takes their place.
 func (p *painter) resultRows() (done, waiting []resultRow) {
-	step, facts := &p.s.Step, p.facts()
+	step, facts := &p.s.Step, &p.s.Step.Facts
 	sessions := slices.Clone(p.s.Sessions)
 	leastRecentFirst := func(a, b scene.Session) int { return b.Ago - a.Ago }
 	slices.SortStableFunc(sessions, leastRecentFirst)
@@ -56,14 +55,13 @@ func (p *painter) resultRows() (done, waiting []resultRow) {
 			// The schedule's own rows show the session's wait.
 		case slices.Contains(step.Waiting, s.Name) && !s.Saga:
 			// A saga may have the same name as a waiting session.
-			waiting = append(waiting, sessionRow(s, &facts))
+			waiting = append(waiting, sessionRow(s, facts))
 		case step.Results == nil && s.Statement != "":
-			done = append(done, sessionRow(s, &facts))
+			done = append(done, sessionRow(s, facts))
 		}
 	}
-	// ResultStatus has an element for each of step.Results.
-	for i, status := range facts.ResultStatus {
-		done = append(done, resultRow{Result: step.Results[i], status: status})
+	for _, r := range step.Results {
+		done = append(done, resultRow{Result: r})
 	}
 	// In a textbook's schedule, session T1 may run the transaction with ID T4. Its results then
 	// name the transaction "T1", as the schedule does, and not "T4".
@@ -153,7 +151,7 @@ func (p *painter) resultLines(h int) (lines []displayLine, hidden int) {
 			break
 		}
 		// Only a new failure, wait or unknown outcome needs its reason.
-		if !r.IsNew || !r.status.IsProblem() {
+		if !r.IsNew || !r.Status.IsProblem() {
 			r.Detail = ""
 		}
 		lines = slices.Insert(lines, 0, cols.oneLine(&r, w))
@@ -176,7 +174,7 @@ func hasLaterWait(done, waiting []resultRow) bool {
 
 // isExplainedAbove reports whether the divider gives the reason for an unknown outcome.
 func (p *painter) isExplainedAbove(r *resultRow) bool {
-	reportsDoubt := len(p.s.Alarms) > 0 && p.facts().HasUnsettledCommit
+	reportsDoubt := len(p.s.Alarms) > 0 && p.s.Step.Facts.HasUnsettledCommit
 	return r.Advice != "" && (p.alarmSummarizesAccount() || reportsDoubt)
 }
 
@@ -245,7 +243,7 @@ func (p *painter) minResultRows() int {
 	least, hidden := p.resultLines(0)
 	h := len(least)
 	// The user has just seen the plain prompt's results, so the last ones count as new.
-	if p.facts().HasPromptResults {
+	if p.s.Step.Facts.HasPromptResults {
 		lines, _ := p.resultLines(h + maxRows - 1)
 		return len(lines)
 	}

@@ -52,11 +52,11 @@ func TestResultsListTheSessionsThatNothingElseShows(t *testing.T) {
 
 func TestOnlyTheLastResultAndNewProblemsKeepTheirDetails(t *testing.T) {
 	p := painterOf(sceneOf(1), new(UI))
-	for i, tone := range []diagram.Tone{
-		diagram.Bad, diagram.Bad, diagram.Doubt, diagram.Good, diagram.Good,
+	for i, status := range []scene.Status{
+		scene.Failed, scene.Failed, scene.Unresolved, scene.Succeeded, scene.Succeeded,
 	} {
 		p.s.Step.Results = append(p.s.Step.Results,
-			scene.Result{Session: fmt.Sprint("s", i), Detail: "why", Tone: tone, IsNew: i > 0})
+			scene.Result{Session: fmt.Sprint("s", i), Detail: "why", Status: status, IsNew: i > 0})
 	}
 	const latest = "▸s1 → why|▸s2 → why|▸s3 →|▸s4 → why"
 	checkRule(t, "results", resultsOf(p, 9), "s0 →|"+latest)
@@ -111,7 +111,7 @@ func TestLongResultKeepsItsAnswer(t *testing.T) {
 		{"if there is room", scene.Result{Detail: words(14), IsTrivial: true}, 1, 0, 1, "word…"},
 		{
 			"a reason displaces the statement",
-			scene.Result{Statement: words(99), Detail: words(12), Tone: diagram.Bad},
+			scene.Result{Statement: words(99), Detail: words(12), Status: scene.Failed},
 			1,
 			0,
 			2,
@@ -119,7 +119,7 @@ func TestLongResultKeepsItsAnswer(t *testing.T) {
 		},
 		{
 			"advice replaces a long cause",
-			scene.Result{Detail: words(28), Advice: "ask", Tone: diagram.Doubt},
+			scene.Result{Detail: words(28), Advice: "ask", Status: scene.Unresolved},
 			1,
 			1,
 			1,
@@ -127,18 +127,18 @@ func TestLongResultKeepsItsAnswer(t *testing.T) {
 		},
 		{
 			"only if the divider has the cause",
-			scene.Result{Detail: words(28), Advice: "ask", Tone: diagram.Doubt},
+			scene.Result{Detail: words(28), Advice: "ask", Status: scene.Unresolved},
 			1,
 			0,
 			2,
 			"…",
 		},
 		{
-			"even if it fits", scene.Result{Detail: words(28), Advice: "ask", Tone: diagram.Doubt},
+			"even if it fits", scene.Result{Detail: words(28), Advice: "ask", Status: scene.Unresolved},
 			3, 1, 1, "→ ask",
 		},
 		{
-			"and there is advice", scene.Result{Detail: words(28), Tone: diagram.Doubt}, 1, 1, 2,
+			"and there is advice", scene.Result{Detail: words(28), Status: scene.Unresolved}, 1, 1, 2,
 			"…",
 		},
 	} {
@@ -199,7 +199,7 @@ func TestDividerHasTheSummaryOfTheRightTransaction(t *testing.T) {
 		s.Step.Facts.Account.State = c.state
 		checkRule(t, fmt.Sprint(c.alarms), dividerOf(s, new(UI)), c.want)
 		checkRule(t, fmt.Sprint(c.alarms, " with steps"),
-			dividerOf(s, &UI{state: State{ShowsSteps: true}}), c.whileSteps)
+			dividerOf(s, &UI{State: State{ShowsSteps: true}}), c.whileSteps)
 	}
 	long := strings.Repeat("x", 70)
 	next := scene.Step{Next: "GET a"}
@@ -224,7 +224,7 @@ func TestDividerHasTheSummaryOfTheRightTransaction(t *testing.T) {
 		},
 	} {
 		// There is no account to list.
-		checkRule(t, "divider", dividerOf(s, &UI{state: State{ShowsSteps: true}}), want)
+		checkRule(t, "divider", dividerOf(s, &UI{State: State{ShowsSteps: true}}), want)
 	}
 	p := painterOf(&scene.Scene{
 		Alarms: []scene.Alarm{
@@ -266,7 +266,7 @@ func TestHeaderShortensTheConfiguration(t *testing.T) {
 
 	s.Waits = true
 	s.Speed = 1
-	p.ui.state.Prompt.IsClockHeld = true
+	p.ui.State.Prompt.IsClockHeld = true
 	for mode, want := range map[scene.Mode]string{
 		scene.Paused: "‖ press space", scene.Playing: "▶ playing", scene.Held: "◼ breakpoint",
 		scene.Ended: "■ finished", scene.ScriptFailed: "✗ failed", scene.Free: "▷ clock held",

@@ -32,12 +32,11 @@ func (p *painter) drawSaga(a canvas.Area) {
 	maxSlots := max(slotsWidth/(minWidth+arrowWidth), 1)
 	from, to := windowAround(s.Current, maxSlots, len(s.Steps))
 	var steps []sagaBox
-	facts := p.facts()
 	for i := from; i < to; i++ {
-		steps = append(steps, sagaBox{&s.Steps[i], facts.SagaTexts[i], facts.SagaStatus[i], p.sceneKeys()})
+		steps = append(steps, sagaBox{&s.Steps[i], p.sceneKeys()})
 	}
 	note := "run by " + s.Owner
-	if deadline := facts.SagaDeadline; deadline != "" {
+	if deadline := p.s.Step.Facts.SagaDeadline; deadline != "" {
 		note = deadline + ", " + note
 	}
 	if len(steps) < len(s.Steps) {
@@ -69,9 +68,7 @@ func (p *painter) drawSaga(a canvas.Area) {
 // sagaBox is the box of one step.
 type sagaBox struct {
 	*scene.SagaStep
-	scene.SagaStepText
-	status scene.Status
-	keys   *keyfit.Set // of the whole scene
+	keys *keyfit.Set // of the whole scene
 }
 
 // lines returns the text below the state, in w columns. The action takes one row.
@@ -83,7 +80,7 @@ func (b sagaBox) lines(w int) (lines []span) {
 	rest := span{b.Failure, inkOf(b.Tone)}
 	if b.Compensation != "" {
 		rest = span{"UNDO " + b.Compensation, style.Dim}
-	} else if b.status == scene.Succeeded {
+	} else if b.Status == scene.Succeeded {
 		rest = span{"no compensation", style.Dim}
 	}
 	if rest.Text == "" {
@@ -97,7 +94,7 @@ func (b sagaBox) lines(w int) (lines []span) {
 
 func (b sagaBox) draw(a canvas.Area, hasStateOnBorder bool) {
 	frame, ink := canvas.Round, inkOf(b.Tone)
-	if b.status != scene.Succeeded {
+	if b.Status != scene.Succeeded {
 		frame = canvas.Dashed
 	}
 	inside := inset(a.Box(frame, ink), edgeWidth)

@@ -24,16 +24,6 @@ func Paint(s *scene.Scene, ui *UI, w, h int, st *style.Styles) *canvas.Canvas {
 	return newPainter(s, ui, w, h, st).paint()
 }
 
-// PaintWithoutBandGood is like Paint, but draws in BandAccent what Paint draws in BandGood. It is
-// for programs that index style.Styles.Look by ink: that array has no element for BandGood or a
-// later ink, and its length is public API.
-func PaintWithoutBandGood(s *scene.Scene, ui *UI, w, h int, st *style.Styles) *canvas.Canvas {
-	p := &painter{c: canvas.New(w, h), s: s, ui: ui, st: st, goodBand: style.BandAccent}
-	p.decidingInk = style.Good
-	p.layOut()
-	return p.paint()
-}
-
 func (p *painter) paint() *canvas.Canvas {
 	ui := p.ui
 	if p.isTooSmall() {
@@ -64,7 +54,7 @@ func (p *painter) paint() *canvas.Canvas {
 		p.drawOverlay(&ui.Overlays[i])
 	}
 	p.drawFooter()
-	if ui.state.Banner != "" {
+	if ui.State.Banner != "" {
 		p.drawBanner()
 	}
 	return p.c
@@ -78,10 +68,6 @@ type painter struct {
 	st *style.Styles
 
 	keys *keyfit.Set // caches sceneKeys
-
-	goodBand style.Ink // highlights a commit: BandGood, or BandAccent in PaintWithoutBandGood
-	// decidingInk is that of the record that decides: Good in bold, or Good in PaintWithoutBandGood.
-	decidingInk style.Ink
 
 	cards    []*card   // in node order
 	margin   int       // the width of the labels beside them
@@ -102,8 +88,7 @@ type painter struct {
 type regions struct{ strip, cards, picture, divider, schedule, results, caption canvas.Rect }
 
 func newPainter(s *scene.Scene, ui *UI, w, h int, st *style.Styles) *painter {
-	p := &painter{c: canvas.New(w, h), s: s, ui: ui, st: st, goodBand: style.BandGood}
-	p.decidingInk = style.StrongGood()
+	p := &painter{c: canvas.New(w, h), s: s, ui: ui, st: st}
 	p.layOut()
 	return p
 }
@@ -115,7 +100,7 @@ func (p *painter) isTooSmall() bool {
 // selectedNode returns the index of the node that the user has selected, or -1. The zero Focus is
 // both the first card and no selection, which isCardSelected tells apart.
 func (p *painter) selectedNode() int {
-	if f := p.ui.Focus; f.Panel == Cards && (f.Item > 0 || p.ui.state.isCardSelected) {
+	if f := p.ui.Focus; f.Panel == Cards && (f.Item > 0 || p.ui.State.isCardSelected) {
 		return f.Item
 	}
 	return -1
@@ -132,7 +117,7 @@ func (p *painter) drawTooSmall() {
 			"Use a smaller font or a larger window. Press q to quit.",
 		layout.LeastWidth, layout.LeastHeight, p.c.W, p.c.H)
 	a := p.c.All()
-	lines := phrase.Break(cmp.Or(p.ui.state.Banner, text), a.W)
+	lines := phrase.Break(cmp.Or(p.ui.State.Banner, text), a.W)
 	if p.s.Notice != "" {
 		lines = append(lines, phrase.Break(p.s.Notice, a.W)...)
 	}

@@ -140,7 +140,7 @@ func TestKeyFactsAreInPlainText(t *testing.T) {
 
 func TestTabReachesEveryNodeAndPanel(t *testing.T) {
 	s, ui := crowded(t), defaultUI()
-	screen.StateOf(ui).SelectCard(true)
+	ui.State.SelectCard(true)
 	seen := map[screen.Focus]bool{}
 	for range 30 {
 		seen[ui.Focus] = true

@@ -25,7 +25,7 @@ func (p *painter) visibleLines() visibleRange {
 		rows -= titleRows
 	}
 	visible := p.visibleRange(len(pic.lines), max(rows, 1), pic.defaultTop)
-	if at := p.ui.state.eventsPlace; p.ui.Focus.Panel == Events && *p.scrolledUp() > 0 && at.entry != nil {
+	if at := p.ui.State.eventsPlace; p.ui.Focus.Panel == Events && *p.scrolledUp() > 0 && at.entry != nil {
 		// New events must not move those to which the user has scrolled.
 		numHidden := visible.above + visible.below
 		visible.above = min(at.offsetIn(pic.lines), numHidden)
@@ -88,7 +88,7 @@ func (p *painter) scrollPicture(lines int) {
 	*up = min(p.picture.defaultTop, numHidden) - newTop
 	if p.ui.Focus.Panel == Events {
 		const growsAtEnd = true
-		p.ui.state.eventsPlace = placeAt(p.picture.lines, newTop, newTop == numHidden, growsAtEnd)
+		p.ui.State.eventsPlace = placeAt(p.picture.lines, newTop, newTop == numHidden, growsAtEnd)
 	}
 }
 

@@ -31,7 +31,7 @@ func itemCount(s *scene.Scene, p Panel) int {
 // then from panel to panel. It skips empty panels.
 func Tab(s *scene.Scene, ui *UI, delta int) {
 	f := &ui.Focus
-	ui.state.isCardSelected = true
+	ui.State.isCardSelected = true
 	if f.Panel == Cards {
 		if next := f.Item + delta; next >= 0 && next < len(s.Nodes) {
 			f.Item = next
@@ -61,7 +61,7 @@ func Move(s *scene.Scene, ui *UI, w, h int, dx, dy int, st *style.Styles) {
 		ScrollBy(s, ui, w, h, dy, st)
 		return
 	}
-	ui.state.isCardSelected = true
+	ui.State.isCardSelected = true
 	if next := f.Item + dx + dy; next >= 0 && next < itemCount(s, f.Panel) {
 		f.Item = next
 	} else if next < 0 && dy < 0 {

@@ -32,9 +32,9 @@ type event = sequence.Event
 // newSequence returns the events of the transactions in focus, of the faults, and of the messages
 // in flight.
 func (p *painter) newSequence() *sequence.Merged {
-	step, facts := &p.s.Step, p.facts()
+	step, facts := &p.s.Step, &p.s.Step.Facts
 	in := sequence.Input{
-		Tail:           facts.Tail,
+		Tail:           &facts.Tail,
 		Keys:           p.sceneKeys(),
 		ActionStart:    step.From,
 		StepNotes:      facts.StepNotes,
@@ -44,7 +44,7 @@ func (p *painter) newSequence() *sequence.Merged {
 		ShowsAccount:   p.drawsAccount(),
 	}
 	diagrams := step.Diagrams
-	// A scene that another program has built may set only Diagram.
+	// Without a transaction in focus, the scene may still have the diagram of an election.
 	if diagrams == nil && p.s.Diagram != nil {
 		diagrams = []*diagram.Diagram{p.s.Diagram}
 	}
@@ -53,7 +53,7 @@ func (p *painter) newSequence() *sequence.Merged {
 		diagrams = []*diagram.Diagram{step.Diagram}
 	}
 	for _, d := range diagrams {
-		in.Charts = append(in.Charts, sequence.OfDiagram(d))
+		in.Charts = append(in.Charts, d.Chart())
 	}
 	for _, m := range p.s.Network.Messages {
 		in.InFlight = append(in.InFlight, sequence.Flight{ID: m.ID, From: m.From, To: m.To})

@@ -115,24 +115,14 @@ func (p *painter) addInFlight(events []event) {
 	}
 }
 
-// diagramOf returns a diagram of n1 and n2, as a caller would build it, with a row for each event.
+// diagramOf returns a diagram of n1 and n2 with the given events.
 func diagramOf(txn uint64, events string) *diagram.Diagram {
-	d := &diagram.Diagram{
-		Txn: txn, Columns: []diagram.Column{{Name: diagram.Client}, {Name: "n1"}, {Name: "n2"}},
-	}
-	columns := map[string]int{"n1": 1, "n2": 2}
+	chart := &sequence.Chart{Txn: txn, Nodes: []string{"n1", "n2"}}
 	for _, e := range parseEvents(events) {
-		item := diagram.Item{
-			Kind:   diagram.Kind(e.Kind),
-			From:   columns[e.From],
-			To:     columns[e.To],
-			Labels: e.Labels,
-			Type:   e.Type,
-		}
-		d.Rows = append(d.Rows,
-			diagram.Row{Seq: e.Seq, Items: []diagram.Item{item}, Lives: make([]diagram.Life, 3)})
+		e.Txn = txn
+		chart.Events = append(chart.Events, e)
 	}
-	return d
+	return diagram.OfChart(chart)
 }
 
 func seqsOf(events []event) string {
@@ -156,12 +146,14 @@ func TestSequenceHasTheDiagramsOfTheStep(t *testing.T) {
 	step.Diagram = diagramOf(4, "7 n1 note")
 	step.Facts.Account = accountOf()
 	checkRule(t, "the transactions in focus", seqsOf(p.newSequence().Events), "5 6")
-	p.ui.state.ShowsSteps = true
+	p.ui.State.ShowsSteps = true
 	checkRule(t, "listed steps need their own transaction", seqsOf(p.newSequence().Events), "7")
 	step.Diagram = step.Diagrams[1]
 	checkRule(t, "which may be in focus", seqsOf(p.newSequence().Events), "5 6")
 
-	p.s.Network.Last = []scene.Message{{ID: 3, From: "n1", To: "n2"}}
+	step.Facts.Tail.Messages = []event{
+		{Kind: sequence.Message, Subject: sequence.SubjectCluster, From: "n1", To: "n2", Seq: 8, EndSeq: 9},
+	}
 	step.From = 6
 	checkRule(t, "a step with a new event has no other messages", len(p.newSequence().Events), 2)
 	step.From = 7

@@ -95,7 +95,7 @@ func TestDiagramFollowsTheUser(t *testing.T) {
 	for want, setUp := range map[string]func(*painter){
 		"1":     func(*painter) {},
 		"4":     func(p *painter) { p.s.Step.IsRunning = true },
-		"3":     func(p *painter) { p.ui.state.ShowsSteps = true },
+		"3":     func(p *painter) { p.ui.State.ShowsSteps = true },
 		"1|3|4": func(p *painter) { p.ui.Focus.Panel = Diagram },
 	} {
 		p := painterWithCards()

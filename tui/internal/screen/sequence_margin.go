@@ -60,7 +60,7 @@ func (p *painter) margins(
 		// A partition, a count of repeats and an empty row are on no node.
 		isOnNode := e.From != ""
 		hasTime := isOnNode || e.IsNetworkChange()
-		times := p.ui.state.comparisonsOfEach(timeLabels(row))
+		times := p.ui.State.comparisonsOfEach(timeLabels(row))
 		// The most important text comes first.
 		switch {
 		case y == 0 && visible.above > 0:

@@ -327,7 +327,7 @@ func TestMarginOfTheSequenceDiagram(t *testing.T) {
 		{
 			rule:   "a time that a step has displaced is repeated",
 			events: "1 n2 note; 2 n2 note at=100 step=1 step=2; 3 n2 note at=100",
-			ui:     UI{state: State{ShowsSteps: true}},
+			ui:     UI{State: State{ShowsSteps: true}},
 			want:   "T1|… 1,2.|100ms",
 		},
 		{
@@ -373,7 +373,7 @@ func TestMarginOfTheSequenceDiagram(t *testing.T) {
 			rule:   "a row has the steps of all its events",
 			events: "1 n2 synced step=1; 2 n3 synced step=2; 3 n2 note; 4 n2 crash step=3",
 			s:      sequence.Merged{NumOmitted: 4},
-			ui:     UI{state: State{ShowsSteps: true}},
+			ui:     UI{State: State{ShowsSteps: true}},
 			want:   "T1 1,2.||+4 3.",
 		},
 	} {

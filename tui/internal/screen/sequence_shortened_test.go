@@ -88,7 +88,7 @@ func endingScene(c *engine.Cluster) *scene.Scene {
 	s.Step.IsEnding = true
 	facts := &s.Step.Facts
 	facts.Account = why.Of(c, 1, nil)
-	facts.Tail = sequence.ReadTail(c.Trace(0), c.Replicas() > 1)
+	facts.Tail = *sequence.ReadTail(c.Trace(0), c.Replicas() > 1)
 	return s
 }
 

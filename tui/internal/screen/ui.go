@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"conclave/repl/diagram"
-	"conclave/tui/internal/layout"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/widget"
 )
@@ -25,13 +24,14 @@ type UI struct {
 
 	Opening *Opening // the title page that replaces the cards, or nil
 
-	state State
+	State State
+
 	// The caches keep costly layouts from one frame to the next.
 	diagram diagramCache
 	tables  tableCache
 }
 
-// State is the rest of the view state. It is apart from UI, whose exported fields are public API.
+// State is the prompt, the notices, and the options of the cards and the lists.
 type State struct {
 	Prompt       Prompt
 	Terms        []Hint // the help overlay explains these terms, which are on the screen behind it
@@ -71,10 +71,6 @@ type Feedback struct {
 	ShowsResult bool // the key has run a statement, whose result is the scene's last
 }
 
-// StateOf returns the state of ui, to read or to update. It is a function, because a method or an
-// exported field would make State part of the API of package panel.
-func StateOf(ui *UI) *State { return &ui.state }
-
 // SelectCard sets whether the first card counts as selected while Focus is zero. Deselecting also
 // gives an enlarged card its usual size.
 func (s *State) SelectCard(isSelected bool) {
@@ -99,17 +95,17 @@ type Ahead struct {
 }
 
 // Panel is a part of the screen that can be selected.
-type Panel = layout.Part
+type Panel uint8
 
 // The panels, in tab order.
 const (
-	Cards    = layout.Cards
-	Wire     = layout.Wire // the messages in flight
-	Diagram  = layout.Diagram
-	Script   = layout.Script
-	Sessions = layout.Sessions
-	Events   = layout.Events
-	Panels   = layout.Parts // their number
+	Cards    Panel = iota // a box for each node
+	Wire                  // the messages in flight
+	Diagram               // the sequence diagram of a transaction
+	Script                // the script's source
+	Sessions              // the clients, each with its last statement
+	Events                // the cluster's trace
+	Panels                // their number
 )
 
 // Focus identifies the item that keys act on.
@@ -185,16 +181,14 @@ const (
 
 // Overlay is a window on top of the panels. It owns a copy of its content.
 type Overlay struct {
-	Kind       Kind
-	Title      string
-	Text       []string
-	Records    []scene.Record
-	Keys       []scene.Key
-	Events     []scene.Event
-	Picture    *diagram.Diagram
-	Scroll     int  // lines from the top, or Bottom
-	Aside      bool // has no effect; kept because it is public API
-	FromScript bool // has no effect; kept because it is public API
+	Kind    Kind
+	Title   string
+	Text    []string
+	Records []scene.Record
+	Keys    []scene.Key
+	Events  []scene.Event
+	Picture *diagram.Diagram
+	Scroll  int // lines from the top, or Bottom
 	// MayCoverCaption lets a long text extend below the divider, because the user has asked for it.
 	MayCoverCaption bool
 	// About is the panel that the text refers to. A box about Wire keeps clear of the arrows.

@@ -16,7 +16,6 @@ import (
 	"conclave/repl/session"
 	"conclave/tui/internal/drive"
 	"conclave/tui/internal/picture"
-	"conclave/tui/internal/player"
 	"conclave/tui/internal/screen"
 	"conclave/tui/internal/style"
 )
@@ -36,7 +35,7 @@ func main() {
 	stmts, _ := lang.ParseLine(webpage.WelcomeTransfer, 1)
 	driver := drive.New(sess, nil)
 	// The driver stops at the commit's first event.
-	driver.Player().Enter(player.Line{Text: webpage.WelcomeTransfer, Stmts: stmts})
+	driver.Player().Enter(drive.Line{Text: webpage.WelcomeTransfer, Stmts: stmts})
 	styles := style.New(os.Args[1], style.True)
 	// A node's keys and log get at most half the screen.
 	scene := driver.Scene(drive.Room{Rows: rows / 2})

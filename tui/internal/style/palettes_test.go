@@ -71,7 +71,7 @@ func TestContrastOnStockTerminals(t *testing.T) {
 				case isBand(i):
 				case !suitsBackground, (i == Dim || i == Line) && !st.Large:
 					continue
-				case term.isLight && (i == Good || i == strongGood):
+				case term.isLight && (i == Good || i == StrongGood):
 					want = 2 // no green of this palette is darker
 				case term.isLight && st.LookOf(i).Bold:
 					want = 3 // as WCAG 2 asks of large bold text

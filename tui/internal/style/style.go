@@ -12,8 +12,7 @@ import (
 // Ink is a semantic style: it says what a piece of text means, and a theme says how it looks.
 type Ink uint8
 
-// The styles. Those named Band have a background colour. BandGood must keep its value: that is the
-// length of Styles.Look, which holds every style before it.
+// The styles. Those named Band have a background colour.
 const (
 	Text   Ink = iota // normal text
 	Dim               // past or secondary information
@@ -28,12 +27,9 @@ const (
 	BandBad
 	BandAccent
 	BandGood
-	strongGood // Good in bold: the log record that decides a transaction
+	StrongGood // Good in bold: the log record that decides a transaction
 	numInks
 )
-
-// StrongGood returns the ink that is Good in bold.
-func StrongGood() Ink { return strongGood }
 
 // Profile is the colour depth of a terminal.
 type Profile uint8
@@ -71,10 +67,7 @@ func Next(name string) string { return Themes[(slices.Index(Themes, name)+1)%len
 // Styles is a theme prepared for one colour profile. It is immutable.
 type Styles struct {
 	Name  string
-	Large bool // the large theme, which omits earlier results
-	// Look is indexed by ink. It cannot grow to hold BandGood, because its type is public API. Use
-	// LookOf.
-	Look  [BandGood]Look
+	Large bool            // the large theme, which omits earlier results
 	Paper Colour          // the background in SVG export; a terminal keeps its own
 	open  [numInks]string // the escape sequence that starts each style
 	looks [numInks]Look
@@ -103,7 +96,7 @@ func NewWithAttributes(name string, profile Profile, isLight bool) *Styles {
 		t = large()
 	}
 	// Colour alone sets a success apart from normal text.
-	t.styles[Good] = t.styles[strongGood]
+	t.styles[Good] = t.styles[StrongGood]
 	r := Sixteen.renderer()
 	for i, s := range t.styles {
 		s = t.withoutColour(s)
@@ -132,7 +125,6 @@ func newStyles(name string, profile Profile, isLight bool) *Styles {
 		st.open[i] = openingOf(t.resolve(s, profile).Renderer(r))
 		st.hasGround[i] = st.open[i] != "" && st.looks[i].Back.Hex != ""
 	}
-	copy(st.Look[:], st.looks[:])
 	return st
 }
 
@@ -144,13 +136,7 @@ func openingOf(s lipgloss.Style) string {
 }
 
 // LookOf returns the attributes of a style, for SVG export.
-func (st *Styles) LookOf(i Ink) Look {
-	// A program may have changed Look.
-	if int(i) < len(st.Look) {
-		return st.Look[i]
-	}
-	return st.looks[i]
-}
+func (st *Styles) LookOf(i Ink) Look { return st.looks[i] }
 
 // Open returns the escape sequence that starts text in style i. It is empty if none is needed.
 func (st *Styles) Open(i Ink) string { return st.open[i] }

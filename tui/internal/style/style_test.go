@@ -102,7 +102,7 @@ func TestAttributesWithoutColour(t *testing.T) {
 	const bold, faint, band = "\x1b[1m", "\x1b[2m", "\x1b[1;7m"
 	want := [numInks]string{
 		Dim: faint, Line: faint, Strong: bold, Good: bold, Doubt: bold, Bad: bold, Accent: bold, Speech: bold,
-		BandDoubt: band, BandBad: band, BandAccent: band, BandGood: band, strongGood: bold,
+		BandDoubt: band, BandBad: band, BandAccent: band, BandGood: band, StrongGood: bold,
 	}
 	for name, profile := range map[string]Profile{"dark": NoColour, "light": NoColour, "plain": True} {
 		st := NewWithAttributes(name, profile, false)
@@ -142,7 +142,7 @@ func TestStylesKeepTheirMeaningAtEveryDepth(t *testing.T) {
 				}
 				isGrey := (i == Line || i == Dim) && name != "large"
 				isFaint := hasColour && profile == Sixteen && isGrey
-				hasOwnColour := hasColour && i >= Good && i != Speech && i != strongGood
+				hasOwnColour := hasColour && i >= Good && i != Speech && i != StrongGood
 				check("only bands have a background", st.Ground(i) == (hasColour && isBand(i)))
 				check("there are no escape sequences without colour", hasColour || st.Open(i) == "")
 				check("only the greys of 16 colours are faint",

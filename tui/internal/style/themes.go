@@ -93,7 +93,7 @@ func dark() theme {
 		BandBad:    band(colour("#ff7d76", 210, 1), colour("#12161d", 233, 15)),
 		BandAccent: band(colour("#6fc3ff", 117, 14), black),
 		BandGood:   band(colour("#79d6a0", 115, 2), black),
-		strongGood: fg("#79d6a0", 115, 2).Bold(true),
+		StrongGood: fg("#79d6a0", 115, 2).Bold(true),
 	}}
 }
 
@@ -115,7 +115,7 @@ func light() theme {
 		BandAccent: band(colour("#0a63c9", 26, 4), white),
 		// White is unreadable on ANSI green.
 		BandGood:   band(colour("#18793a", 28, 2), colour("#fdfcf9", 231, 0)),
-		strongGood: fg("#18793a", 28, 2).Bold(true),
+		StrongGood: fg("#18793a", 28, 2).Bold(true),
 	}}
 }
 

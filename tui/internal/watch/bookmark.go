@@ -3,26 +3,26 @@ package watch
 import (
 	"github.com/aymanbagabas/go-udiff/lcs"
 
-	"conclave/tui/internal/player"
+	"conclave/tui/internal/drive"
 )
 
 // Outline has an element for each statement of a script.
-type Outline []player.OutlineEntry
+type Outline []drive.OutlineEntry
 
 // StepAt returns the number of the step that contains a position. Step 0 is the start.
-func (o Outline) StepAt(p player.Position) int {
+func (o Outline) StepAt(p drive.Position) int {
 	if p.Stmt < 0 {
 		return 0
 	}
 	return o[p.Stmt].Step
 }
 
-func (o Outline) end() player.Position { return player.Position{Stmt: len(o) - 1} }
+func (o Outline) end() drive.Position { return drive.Position{Stmt: len(o) - 1} }
 
 // Bookmark is a position in one version of a script.
 type Bookmark struct {
 	Outline  Outline
-	Position player.Position
+	Position drive.Position
 }
 
 // IsAtEnd reports whether the script's last step has run.
@@ -37,7 +37,7 @@ func (b Bookmark) IsAtEnd() bool {
 // bookmark then stays in its old version, so that a later save can return to it. But if the screen is at the
 // end of such a version (isShownAtEnd), and the removed statements do not come back, the author is writing a
 // new ending, which the position follows.
-func (b Bookmark) Find(edited Outline, isShownAtEnd bool) (target player.Position, next Bookmark) {
+func (b Bookmark) Find(edited Outline, isShownAtEnd bool) (target drive.Position, next Bookmark) {
 	if b.IsAtEnd() {
 		return edited.end(), Bookmark{edited, edited.end()}
 	}
@@ -102,7 +102,7 @@ func (t symbolTable) encode(o Outline) []rune {
 
 // mostSimilar returns the index of the candidate that shares the most with entry. Among equals, it prefers
 // the index nearest to expected.
-func mostSimilar(candidates Outline, entry player.OutlineEntry, expected int) (best int) {
+func mostSimilar(candidates Outline, entry drive.OutlineEntry, expected int) (best int) {
 	distance := func(i int) int { return max(i-expected, expected-i) }
 	bestScore := -1.0
 	for i, c := range candidates {

@@ -10,17 +10,17 @@ import (
 	"testing"
 	"time"
 
-	"conclave/tui/internal/player"
+	"conclave/tui/internal/drive"
 )
 
 // outlineOf returns the outline of a script with a step for each word. A * marks the position.
-func outlineOf(text string) (o Outline, p player.Position) {
+func outlineOf(text string) (o Outline, p drive.Position) {
 	p.Stmt = -1
 	for i, word := range strings.Fields(text) {
 		if strings.HasPrefix(word, "*") {
 			p.Stmt = i
 		}
-		o = append(o, player.OutlineEntry{Text: strings.TrimPrefix(word, "*"), Step: i + 1})
+		o = append(o, drive.OutlineEntry{Text: strings.TrimPrefix(word, "*"), Step: i + 1})
 	}
 	return o, p
 }
