@@ -70,7 +70,7 @@ func TestDrawingIsClippedToItsArea(t *testing.T) {
 		}, ".....|....."},
 		{"the smallest box", func(a Area) {
 			a.In(Rect{1, 0, 2, 2}).Box(Double, ink).Fill(ink)
-		}, ".╔╗..|.╚╝../.."},
+		}, ".╔╗..|.╚╝.."},
 		{"no box", func(a Area) {
 			a.In(Rect{W: 5, H: 1}).Box(Round, ink).Fill(ink)
 			a.In(Rect{W: 1, H: 2}).Box(Round, ink)
