@@ -401,7 +401,6 @@ func (f facts) addCard(n scene.Node, card scene.Card) {
 		textIf(card.WillVoteNo, "will vote no"))
 	f[n.Name+".reason"] = strings.Join(card.Reason, " | ")
 	f[n.Name+".story"] = strings.Join(n.Story, " | ")
-	f[n.Name+".focus"] = strings.Join(card.KeysInFocus, " | ")
 	f[n.Name+".hidden"] = fmt.Sprintln(n.KeysHidden, "keys", n.LocksHidden, "locks", n.RolesHidden,
 		"roles", n.LogBefore, "records")
 	f[n.Name+".services"] = fmt.Sprintln(n.Services, n.StaleRoutes, "stale")

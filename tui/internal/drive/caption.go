@@ -69,13 +69,6 @@ func (d *Driver) Spoke() bool {
 	return len(before) != len(d.caption.lines) || &before[0] != &d.caption.lines[0]
 }
 
-// TalksOn reports whether the next group is a caption about the result just shown, which is so if
-// it begins with a SAY that has text. A script begins a new topic with an empty SAY.
-func (d *Driver) TalksOn() bool {
-	isBetweenGroups := d.active == nil && d.failed == nil && !d.Ended()
-	return isBetweenGroups && isCaptionLine(d.script.stmts[d.nextStmt])
-}
-
 // citesNumber matches a transaction's ID (T4) or a timestamp (@7) in a caption. Even a read that
 // the user types uses up such numbers, so the script's later ones differ from those that its
 // captions cite.

@@ -70,16 +70,10 @@ func (b *sceneBuilder) addCardDetails(s *scene.Scene) {
 		c.WillVoteNo = b.c.Tooling().HasNoVote(summary.Node)
 		c.Reason = b.whySubjectIsUnfinished(summary, c.Phase)
 		c.Service = b.subject.nonParticipantLabel(summary.Node)
-		c.LockUsers = lockUsers(summary)
 		if side, isCutOff := b.partitionSideOf(summary.Node); isCutOff {
 			c.Unreachable = b.describeUnreachable(side)
 		}
 		c.WaiterModes = b.waiterModes(summary.Node)
-		for _, key := range b.focus.Keys {
-			if holds(key) {
-				c.KeysInFocus = append(c.KeysInFocus, formatData(key))
-			}
-		}
 		s.Step.Cards[summary.Node] = c
 	}
 }

@@ -26,6 +26,8 @@ type cardInspection struct {
 	card        scene.Card
 	isDown      bool
 	maxVersions int
+	// lockUsers lists the transactions that only hold or await locks on the node. checkRoles sets it.
+	lockUsers []uint64
 }
 
 func (in *inspection) checkCards() {
@@ -43,7 +45,10 @@ func (in *inspection) checkCards() {
 			in.keys[v.Key] = true
 		}
 		isDown := node.State == view.NodeDown
-		k := cardInspection{in, node, in.s.Nodes[i], in.s.Step.Cards[name], isDown, limits.Versions}
+		k := cardInspection{
+			inspection: in, node: node, got: in.s.Nodes[i], card: in.s.Step.Cards[name],
+			isDown: isDown, maxVersions: limits.Versions,
+		}
 		k.equal("the checkpoint", k.card.Checkpoint, checkpoint)
 		k.checkTitle()
 		k.checkState()
@@ -192,14 +197,7 @@ func (k *cardInspection) isDeciding(txn uint64) bool {
 func (k *cardInspection) checkKeys() {
 	keys := slices.Clone(k.node.Keys)
 	numKeys := max(k.node.AllKeys, len(k.node.Keys)+k.node.MoreBusy)
-	var inFocus []string
 	for _, key := range k.keysInFocus() {
-		hasReplica := slices.ContainsFunc(k.c.ReplicaViews(key), func(r engine.ReplicaView) bool {
-			return r.Node == k.node.Node
-		})
-		if k.serves(key) || (hasReplica && k.c.Replicas() > 1) {
-			inFocus = append(inFocus, literal(key))
-		}
 		isListed := slices.ContainsFunc(keys, func(v engine.KeyView) bool { return v.Key == key })
 		if !k.serves(key) || isListed {
 			continue
@@ -218,7 +216,6 @@ func (k *cardInspection) checkKeys() {
 			numKeys++
 		}
 	}
-	k.equal("the keys in focus", k.card.KeysInFocus, inFocus)
 	k.equal("the numbers of shown and hidden keys",
 		[]int{len(k.got.Keys), k.got.KeysHidden},
 		[]int{len(keys), max(numKeys-len(keys), 0)})

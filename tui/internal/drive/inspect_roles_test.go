@@ -22,7 +22,6 @@ import (
 
 func (k *cardInspection) checkRoles() {
 	var roles []scene.Role
-	var lockUsers []uint64
 	queues := mapped(k.node.Locks, func(l engine.LockView) []string { return l.Waiters })
 	queued := slices.Concat(queues...)
 	for _, p := range k.node.Parts {
@@ -41,11 +40,9 @@ func (k *cardInspection) checkRoles() {
 				Phase:  "waits for " + strings.Join(mapped(p.Holders, k.name), ", "),
 			})
 		default:
-			lockUsers = append(lockUsers, p.Txn)
+			k.lockUsers = append(k.lockUsers, p.Txn)
 		}
 	}
-	k.equal("the users of locks", k.card.LockUsers,
-		slices.Sorted(slices.Values(distinct(lockUsers))))
 
 	subject := k.why(k.s.Step.Subject)
 	uninformed := mapped(subject.Ending.Uninformed, func(p *txntrace.Participant) string {
@@ -281,7 +278,7 @@ func (k *cardInspection) checkPhase() {
 	switch want.Role + " " + want.State {
 	case "participant ACTIVE":
 		isAbandoned := v.isDecided || v.isAnswered || !k.c.Reaches(node, v.Coordinator.Node)
-		usesLock := isOneOf(v.ID, k.card.LockUsers...)
+		usesLock := isOneOf(v.ID, k.lockUsers...)
 		mayAbort := isAbandoned && v.account.State != txntrace.Committed && usesLock
 		reason = onlyIf(mayAbort, "not voted: aborts alone if its lock is needed")
 	case "coordinator UNKNOWN":

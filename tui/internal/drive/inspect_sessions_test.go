@@ -314,7 +314,7 @@ func (in *inspection) checkSaga() {
 	} else if do, isStep := last.Stmt.(lang.Do); isStep && isCanceled && last.Error != nil {
 		add(do.Writes.Keys()[0], "", "failed", diagram.Bad)
 	}
-	// The tests of the saga view check the texts of the actions and the failures.
+	// This comparison leaves out the texts of the actions and the failures.
 	got := *in.s.Saga
 	got.Steps = mapped(got.Steps, func(step scene.SagaStep) scene.SagaStep {
 		step.Action, step.Failure = "", ""
@@ -443,7 +443,13 @@ func (in *inspection) checkNames() {
 	for _, n := range in.s.Nodes {
 		roles := mapped(n.Roles, func(r scene.Role) uint64 { return r.Txn })
 		owned = append(owned, roles...)
-		named = slices.Concat(named, roles, step.Cards[n.Name].LockUsers)
+		named = append(named, roles...)
+		summary, _ := in.c.NodeSummary(n.Name, engine.SummaryLimits{})
+		for _, p := range summary.Parts {
+			if !p.Coordinator && p.Phase != view.PhasePrepared && p.Phase != view.PhaseWaiting {
+				named = append(named, p.Txn)
+			}
+		}
 	}
 	for _, txn := range distinct(named) {
 		in.equal("the name of a transaction", step.TxnNames[txn], in.name(txn))

@@ -19,10 +19,8 @@ type Script struct {
 	source         []byte
 	minKey, maxKey string // the smallest and largest key that it uses, or "" if unknown
 	hasCaptions    bool
-	// setupLines has the numbers of the lines that only prepare the next statement, as BREAK does.
-	setupLines  map[int]bool
-	byParagraph bool  // each paragraph of the script is a step
-	starts      []int // the index of the first statement of each step
+	byParagraph    bool  // each paragraph of the script is a step
+	starts         []int // the index of the first statement of each step
 }
 
 // Parse parses a script. If there are syntax errors, it returns all of them and no script.
@@ -37,7 +35,6 @@ func Parse(name string, src []byte) (*Script, []*lang.Error) {
 	s := &Script{Name: name, stmts: stmts, source: src}
 	s.minKey, s.maxKey = minMaxKeys(stmts)
 	s.hasCaptions = slices.ContainsFunc(stmts, isCaptionLine)
-	s.setupLines = s.findSetupLines()
 	if text == "" {
 		return s, nil
 	}
@@ -250,16 +247,6 @@ func isTable(st lang.Statement) bool {
 		return true
 	}
 	return false
-}
-
-// findSetupLines returns the numbers of the lines that hold only setup statements.
-func (s *Script) findSetupLines() map[int]bool {
-	lines := map[int]bool{}
-	for i, st := range s.stmts {
-		hasOnlySetup, isSeen := lines[st.Pos.Line]
-		lines[st.Pos.Line] = s.isSetup(i) && (hasOnlySetup || !isSeen)
-	}
-	return lines
 }
 
 // upcoming returns the text of the first statement from index i to the end of its step, or "". It

@@ -55,7 +55,6 @@ func (b *sceneBuilder) script() scene.Script {
 	failed := d.Failed()
 	for i := from; i < to; i++ {
 		l := scene.Line{Number: i + 1, Text: sanitizeSentence(script.lines[i], maxTextLen)}
-		l.IsDirection = script.setupLines[l.Number]
 		switch {
 		case failed != nil && failed.File == script.Name && failed.Line == l.Number:
 			l.State = scene.Wrong

@@ -60,7 +60,7 @@ func TestScriptPanel(t *testing.T) {
 		"2 ran a: BEGIN; LOCK k [T1 began] [ok]",
 		"3 ran b: INCR k [waits for k: T1 holds it (doubt)] [1]",
 		"4 ran # note",
-		"5 ran direction USE a; RUN [ok]",
+		"5 ran USE a; RUN [ok]",
 		"6 ran RUN; ROLLBACK; RUN [ok] [rolled back] [ok]",
 		"7 ran GET é; ASK … [NIL]",
 		"8 wrong GET k => 2 [1] [expectation (bad)]",
@@ -73,8 +73,7 @@ func TestScriptPanel(t *testing.T) {
 				return "[" + a.Words + toneNames[a.Tone] + "]"
 			})
 			state := []string{"to come", "running", "ran", "wrong"}[l.State]
-			return joined(" ", fmt.Sprint(l.Number), state, onlyIf(l.IsDirection, "direction"),
-				l.Text, strings.Join(answers, " "))
+			return joined(" ", fmt.Sprint(l.Number), state, l.Text, strings.Join(answers, " "))
 		})
 		checkSame(t, fmt.Sprint(around, " lines around the next"),
 			strings.Join(got, "\n"), strings.Join(tail(want, around+1), "\n"))
@@ -176,16 +175,14 @@ func TestRefresh(t *testing.T) {
 	}
 }
 
-func TestSpokeAndTalksOn(t *testing.T) {
+func TestSpoke(t *testing.T) {
 	script := mustParse(t, "SAY A\nSAY\nSAY A\nPUT z 1\nSAY B\nGET z\nSAY\nSAY C\nSAY")
 	d := New(newSessions(t), script)
 	var states []string
 	for more := true; more; more = d.Next() {
-		state := joined(" ", onlyIf(d.Spoke(), "spoke"), onlyIf(d.TalksOn(), "talks on"))
-		states = append(states, state)
+		states = append(states, onlyIf(d.Spoke(), "spoke"))
 	}
-	checkSame(t, "after each step", strings.Join(states, "|"),
-		"talks on|spoke|spoke|talks on|spoke||spoke|")
+	checkSame(t, "after each step", strings.Join(states, "|"), "|spoke|spoke||spoke||spoke|")
 	_ = d.Seek(3)
 	enter(t, d, "KILL n1")
 	d.Next()

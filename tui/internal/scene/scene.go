@@ -249,10 +249,6 @@ type Line struct {
 	Text    string
 	Answers []Answer
 	State   LineState
-
-	// IsDirection means that the line only prepares the next line, as by setting a breakpoint, and
-	// runs together with it.
-	IsDirection bool
 }
 
 // LineState is the execution state of a line.

@@ -111,10 +111,9 @@ func (s *Step) NameOfID(id string) string { return cmp.Or(s.TxnNames[focus.Parse
 
 // Card is what a node's card shows in addition to its Node.
 type Card struct {
-	Phase       Phase
-	WillVoteNo  bool     // VOTE NO has told the node to refuse its next commit request
-	Checkpoint  uint64   // the last LSN that a checkpoint has dropped from the log, or 0
-	KeysInFocus []string // the node's keys in focus, including those that do not exist yet
+	Phase      Phase
+	WillVoteNo bool   // VOTE NO has told the node to refuse its next commit request
+	Checkpoint uint64 // the last LSN that a checkpoint has dropped from the log, or 0
 	// Reads tells, by key, which of several versions the transaction in focus has just read.
 	Reads map[string]Read
 
@@ -124,8 +123,6 @@ type Card struct {
 	// Service labels a node that has only served the subject's requests: "read by" in "read by T4".
 	Service string
 
-	// LockUsers lists the transactions that hold or await the node's locks, and have no other role.
-	LockUsers   []uint64
 	WaiterModes map[Waiter]string // Shared, Exclusive or SnapshotRead
 }
 
