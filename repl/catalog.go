@@ -3,8 +3,8 @@ package repl
 import (
 	"io/fs"
 
-	"conclave/repl/course/exercise"
 	"conclave/repl/course/lesson"
+	"conclave/repl/grade"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/repl/terminal"
@@ -41,7 +41,7 @@ func (c sessionCatalog) Names(class lang.Offer, prefix string) (names []string) 
 	case lang.OfferLesson:
 		return lesson.Names(lesson.Course(c.lessons))
 	case lang.OfferExercise:
-		for _, e := range exercise.List() {
+		for _, e := range (grade.BuiltIn{}).List() {
 			names = append(names, e.Name)
 		}
 	case lang.OfferFile:

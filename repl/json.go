@@ -9,7 +9,7 @@ import (
 	"conclave/repl/result/walrows"
 	"conclave/repl/schedule"
 	"conclave/repl/session"
-	"conclave/repl/sheet"
+	"conclave/sql/importer"
 	"conclave/util/text/phrase"
 )
 
@@ -149,7 +149,7 @@ func (o *jsonWriter) imported(r *session.Result) {
 	}
 }
 
-func (o *jsonWriter) leftOut(lines []sheet.Skipped) {
+func (o *jsonWriter) leftOut(lines []importer.Skipped) {
 	o.key("left_out").open('[')
 	for _, l := range lines {
 		o.item().open('{')

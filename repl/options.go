@@ -12,11 +12,7 @@ import (
 	"conclave/repl/session/remote"
 	"conclave/util/osfile/signals"
 	"conclave/util/osfile/tty"
-	"conclave/util/text/version"
 )
-
-// Version is the version shown by --version and the welcome banner. A release shows its tag instead.
-const Version = version.Default
 
 // Exit codes. A fatal signal exits with 128 plus its number.
 const (
@@ -105,7 +101,8 @@ func (o *Options) Config() session.Config {
 		Nodes: o.Nodes, Seed: o.Seed, Splits: o.Splits, Sites: o.Sites,
 		Policy: policy, Lessons: o.Lessons,
 		Replicas: o.Replicas, Explore: o.Explore, Compare: compare.Scripts, Connect: o.Connect,
-		Dir: o.Data,
+		Dir:     o.Data,
+		Tooling: session.ToolingConfig{Exercises: grade.BuiltIn{}},
 	}
 }
 

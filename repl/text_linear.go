@@ -48,7 +48,7 @@ func appendPairsAsSentences(dst []byte, pairs []result.Pair) []byte {
 	return dst
 }
 
-// edgeAsWords words an edge of an anomaly, which has the released form "T3 -rw y-> T4": "T3 to T4, rw y".
+// edgeAsWords words an edge of an anomaly, which has the form "T3 -rw y-> T4": "T3 to T4, rw y".
 func edgeAsWords(edge string) string {
 	from, rest, _ := strings.Cut(edge, " -")
 	end := strings.LastIndex(rest, "-> ")

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"conclave/repl/lang"
-	"conclave/repl/lang/warning"
 	"conclave/repl/result"
 	"conclave/repl/session"
 	"conclave/repl/session/prompt"
@@ -57,7 +56,7 @@ func warningsOf(res *session.Result) (list []placedWarning) {
 
 // text returns a line for the warning, and another for its fix.
 func (w placedWarning) text() string {
-	lines := warning.Lines(w.Warning, w.file, w.line)
+	lines := w.Warning.Lines(w.file, w.line)
 	for i, line := range lines {
 		lines[i] = lang.Escape(line)
 	}

@@ -15,6 +15,7 @@ import (
 	"conclave/repl/command"
 	"conclave/repl/compare"
 	"conclave/repl/explore"
+	"conclave/repl/grade"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/repl/terminal"
@@ -50,7 +51,7 @@ func newHarness(t testing.TB, script string, w, h int) *harness {
 	sess, err := session.New(session.Config{
 		Screen: true, Lessons: os.DirFS("../scripts"), Explore: explore.Statement,
 		Compare: compare.Scripts,
-		Tooling: session.ToolingConfig{PassesErrors: true},
+		Tooling: session.ToolingConfig{PassesErrors: true, Exercises: grade.BuiltIn{}},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -115,14 +115,14 @@ func (s *servedModel) refreshConnections() {
 	s.connections = s.server.Connections()
 	if len(s.connections) > 0 {
 		latest := s.connections[0]
-		hasJoined := live.IsTerminal(latest) && !slices.Contains(previous, latest)
+		hasJoined := latest.IsTerminal && !slices.Contains(previous, latest)
 		s.hasNewTerminal = s.hasNewTerminal || hasJoined
 	}
 }
 
 func (s *servedModel) numTerminals() (n int) {
 	for _, c := range s.connections {
-		if live.IsTerminal(c) {
+		if c.IsTerminal {
 			n++
 		}
 	}
@@ -288,7 +288,7 @@ func (s *servedModel) connectionRows(sessions []scene.Session) (rows []scene.Ses
 			}
 		}
 		// The screen leaves out a row without a statement.
-		if live.IsTerminal(connection) && row.Statement == "" {
+		if connection.IsTerminal && row.Statement == "" {
 			row.Statement = "connected"
 			row.Answer = "no statement yet"
 			// The screen has room for a new result even if many sessions are waiting.
@@ -306,7 +306,7 @@ func (s *servedModel) connectionRows(sessions []scene.Session) (rows []scene.Ses
 // gains an entry for each of those.
 func (s *servedModel) applyAliases(rows []scene.Session, statuses map[string]scene.Status) {
 	for i, row := range rows {
-		if alias := live.Alias(s.connections[row.Ago]); alias != "" {
+		if alias := s.connections[row.Ago].Alias; alias != "" {
 			rows[i].Name = alias
 			statuses[alias] = statuses[row.Name]
 		}

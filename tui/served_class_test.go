@@ -25,7 +25,7 @@ func newClass(t *testing.T, terminals ...string) *fakeServer {
 func (f *fakeServer) join(name string) *harness {
 	f.sess.Tooling().AddSession(name)
 	f.sess.Tooling().MarkTerminal(name)
-	f.terminals = slices.Insert(f.terminals, 0, live.Terminal(name))
+	f.terminals = slices.Insert(f.terminals, 0, live.Connection{Session: name, IsTerminal: true})
 	return f.serve("")
 }
 

@@ -15,9 +15,8 @@ import (
 // room for as many.
 const maxWordedEntries = 6
 
-// Sentences returns a table as linear text: a line for the group, and one for each replica. It is no method,
-// because other modules can reach Table.
-func Sentences(t *Table) string {
+// Sentences returns a table as linear text: a line for the group, and one for each replica.
+func (t *Table) Sentences() string {
 	leader := "no leader"
 	if t.Leader != "" {
 		leader = "leader " + t.Leader

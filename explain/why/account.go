@@ -40,11 +40,10 @@ type Account struct {
 }
 
 // HasAnomaly reports whether an account names an anomaly that the transaction's isolation level has allowed.
-// It is no method, because programs can reach an Account.
-func HasAnomaly(a *Account) bool { return a.hasAnomaly }
+func (a *Account) HasAnomaly() bool { return a.hasAnomaly }
 
 // IsDueToSkew reports whether the rule of an account is one of clock skew.
-func IsDueToSkew(a *Account) bool { return a.Lesson == ruleClockSkew.lesson }
+func (a *Account) IsDueToSkew() bool { return a.Lesson == ruleClockSkew.lesson }
 
 // Step is one numbered step of an account.
 type Step struct {

@@ -15,6 +15,7 @@ import (
 
 	"conclave/repl"
 	"conclave/repl/explore"
+	"conclave/repl/grade"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/scripts"
@@ -243,6 +244,7 @@ func (c *hintCase) run(t *testing.T) {
 func (c *hintCase) provoke(t *testing.T) *session.Sessions {
 	config := session.Config{
 		Policy: session.Prompt, Lessons: scripts.Lessons, Explore: explore.Statement,
+		Tooling:   session.ToolingConfig{Exercises: grade.BuiltIn{}},
 		ReadFile:  func(name string) ([]byte, error) { return os.ReadFile(hintsDir + name) },
 		WriteFile: func(string, []byte) error { return nil },
 	}

@@ -12,6 +12,7 @@ import (
 	"conclave/repl"
 	"conclave/repl/compare"
 	"conclave/repl/explore"
+	"conclave/repl/grade"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
@@ -197,6 +198,7 @@ func newPlayer(t *testing.T) *player {
 	sessions, err := session.New(session.Config{
 		Lessons:   os.DirFS("scripts"),
 		Explore:   explore.Statement,
+		Tooling:   session.ToolingConfig{Exercises: grade.BuiltIn{}},
 		Compare:   compare.Scripts,
 		WriteFile: func(string, []byte) error { return nil },
 	})

@@ -8,6 +8,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/errcode"
+	"conclave/repl/grade"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -108,7 +109,9 @@ func (sim *simulation) allowsAnomaly() bool {
 // Trace-only violations and the SAY directives have no effect there.
 func failsStandalone(text string) (failed bool) {
 	defer func() { failed = failed || recover() != nil }()
-	s, err := session.New(session.Config{Policy: session.KeepGoing})
+	s, err := session.New(session.Config{
+		Policy: session.KeepGoing, Tooling: session.ToolingConfig{Exercises: grade.BuiltIn{}},
+	})
 	if err != nil {
 		return false
 	}

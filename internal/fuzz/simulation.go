@@ -11,6 +11,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/errcode"
 	"conclave/engine/view"
+	"conclave/repl/grade"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -100,6 +101,7 @@ func (s *scenario) newSimulationWith(config session.Config) *simulation {
 			sim.beforeSourced()
 		}
 	}
+	config.Tooling.Exercises = grade.BuiltIn{}
 	sim.config = config
 	var err error
 	sim.sessions, err = session.New(config)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"conclave/repl"
+	"conclave/util/text/version"
 )
 
 // testTable returns a Table whose commands record their arguments and options in *ran.
@@ -147,8 +148,8 @@ func TestHelp(t *testing.T) {
 		"--help play":        "It plays.",
 		"play a -h":          "It plays.",
 		"help help":          "conclave help [COMMAND]",
-		"--version":          "conclave " + repl.Version,
-		"version":            "conclave " + repl.Version,
+		"--version":          "conclave " + version.Default,
+		"version":            "conclave " + version.Default,
 	} {
 		var ran string
 		code, stdout, stderr := runTable(t, testTable(&ran), strings.Fields(args))

@@ -97,7 +97,7 @@ func (c *compareCmd) run(o *repl.Options, args []string) int {
 	st := lang.Compare{File: args[len(args)-1], Under: c.names}
 	config, printHint := hintedConfig(o)
 	defer printHint()
-	return c.compare(config, compare.Script{File: script.File, Stmts: script.Stmts}).print(o, lang.Canonical(st))
+	return c.compare(config, session.Script{File: script.File, Stmts: script.Stmts}).print(o, lang.Canonical(st))
 }
 
 // comparison is a table with its notes, and the limits of its verdicts.
@@ -108,7 +108,7 @@ type comparison struct {
 }
 
 // compare runs a script under the configurations of --under.
-func (c *compareCmd) compare(config session.Config, script compare.Script) *comparison {
+func (c *compareCmd) compare(config session.Config, script session.Script) *comparison {
 	found := &comparison{}
 	config.Tooling.HandleLimit = func(limit verdict.Limit) {
 		found.limits = append(found.limits, limit)

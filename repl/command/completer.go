@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"conclave/repl"
-	"conclave/repl/course/exercise"
 	"conclave/repl/course/lesson"
 	"conclave/repl/course/syllabus"
+	"conclave/repl/grade"
 	"conclave/util/osfile/paths"
 	"conclave/util/text/kvtext"
 )
@@ -125,7 +125,7 @@ func (c completer) names(placeholder string) (names []string) {
 		}
 		return names
 	case "EXERCISE", "RUBRIC":
-		for _, e := range exercise.List() {
+		for _, e := range (grade.BuiltIn{}).List() {
 			names = append(names, e.Name)
 		}
 		return names

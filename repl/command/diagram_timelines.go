@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine/tooling"
 	"conclave/repl/diagram/txns"
 	"conclave/repl/internal/handout"
 	"conclave/repl/lang"
@@ -40,7 +41,7 @@ func drawTimelines(
 			}
 		}
 	}
-	config.Trace = scriptrun.WholeTrace
+	config.Trace = tooling.WholeTrace
 	if runner, err = scriptrun.New(config, scriptrun.Hooks{Collect: collect}); err != nil {
 		return "", nil, err
 	}

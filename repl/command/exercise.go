@@ -54,7 +54,7 @@ func (e *exerciseFlags) run(o *repl.Options, args []string) int {
 	case o.JSON && !e.start:
 		return Usage(o, "exercise", "exercise takes --json only with --start")
 	case len(args) == 0 && *e == exerciseFlags{}:
-		return o.Print(exercise.Table())
+		return o.Print(exercise.Table(grade.BuiltIn{}.List()))
 	case len(args) != 1 || e.solution && (e.rubric || e.start):
 		return Usage(o, "exercise", "give one exercise, and at most one of --start, --rubric and "+
 			"--solution")

@@ -6,7 +6,6 @@ import (
 
 	"conclave/explain/verdict"
 	"conclave/repl"
-	"conclave/repl/compare"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/util/osfile/userfile"
@@ -102,7 +101,7 @@ func (l *loadCmd) run(o *repl.Options, args []string) int {
 	if l.check {
 		o.Exprs = append(o.Exprs, "CHECK")
 	}
-	var script compare.Script
+	var script session.Script
 	for _, text := range o.Exprs {
 		stmts, syntaxErrs := lang.ParseLine(text, 1)
 		if len(syntaxErrs) > 0 {

@@ -10,14 +10,11 @@ import (
 	"conclave/repl/session"
 )
 
-// Script is the script to compare.
-type Script = session.Script
-
 // Scripts runs a script under each named configuration. It returns a table with one row for each,
 // and notes, one paragraph per line: warnings, and then the differences. It ends early once stop
 // returns true; stop is also called from another goroutine.
 func Scripts(
-	script Script, names []string, config session.Config, stop func() bool,
+	script session.Script, names []string, config session.Config, stop func() bool,
 ) (*result.Table, string) {
 	// The suffix ":n" marks a numeric column.
 	t := result.NewTable("protocol", "committed:n", "aborted:n", "unknown:n", "blocked:n",

@@ -27,7 +27,7 @@ func runCompare(t *testing.T, src string, names ...string) (rows []string, notes
 	config := session.Config{ReadFile: func(string) ([]byte, error) {
 		return []byte("PUT kim 1; RESET"), nil
 	}}
-	table, notes := compare.Scripts(compare.Script{File: "x.kv", Stmts: stmts}, names, config,
+	table, notes := compare.Scripts(session.Script{File: "x.kv", Stmts: stmts}, names, config,
 		func() bool { return false })
 	return table.Tuples(), notes
 }

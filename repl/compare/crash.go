@@ -65,7 +65,7 @@ func crashAt(point, name string, seed uint64) (c cell) {
 		wait = "ADVANCE 3s" // lock-ttl
 	}
 	stmts, _ := lang.ParseFile("", fmt.Appendf(nil, crashScript, point, wait))
-	r := runScript(name, Script{Stmts: stmts}, session.Config{Seed: seed},
+	r := runScript(name, session.Script{Stmts: stmts}, session.Config{Seed: seed},
 		func() bool { return false })
 	c.reached = len(r.unfired) == 0
 	for _, resp := range r.responses {

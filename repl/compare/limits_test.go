@@ -81,7 +81,7 @@ func TestReplacedReplicasAreStated(t *testing.T) {
 		want     bool
 	}{{"replicated", 5, true}, {"replicated", 3, false}, {"replicated", 0, false}, {"two-phase", 5, false}} {
 		config := session.Config{Nodes: 5, Replicas: c.replicas}
-		_, notes := compare.Scripts(compare.Script{}, []string{c.row}, config, func() bool { return false })
+		_, notes := compare.Scripts(session.Script{}, []string{c.row}, config, func() bool { return false })
 		if strings.Contains(notes, "ignores --replicas") != c.want {
 			t.Errorf("%+v:\n%s", c, notes)
 		}

@@ -61,7 +61,7 @@ type run struct {
 }
 
 // runScript runs a script under a named configuration. It ends early once stop returns true.
-func runScript(name string, script Script, config session.Config, stop func() bool) *run {
+func runScript(name string, script session.Script, config session.Config, stop func() bool) *run {
 	r := &run{name: name, executions: map[location]int{}, waiting: map[string]*response{}}
 	r.level = levelOf(script)
 	r.earlyAborts.isOmitted = map[uint64]bool{}
@@ -98,7 +98,7 @@ func runScript(name string, script Script, config session.Config, stop func() bo
 }
 
 // levelOf returns the level of the script's last CHECK STRICT, or else each transaction's own.
-func levelOf(script Script) engine.Level {
+func levelOf(script session.Script) engine.Level {
 	for _, st := range slices.Backward(script.Stmts) {
 		if check, is := st.Node.(lang.Check); is && check.Strict {
 			return session.LevelOf(check)
@@ -116,6 +116,7 @@ func (r *run) sessionConfig(c session.Config) session.Config {
 	return session.Config{
 		Nodes: c.Nodes, Seed: c.Seed, Splits: c.Splits, ReadFile: c.ReadFile, Lessons: c.Lessons,
 		Replicas: c.Replicas, Sites: c.Sites, Policy: session.KeepGoing,
+		Tooling: session.ToolingConfig{Exercises: c.Tooling.Exercises},
 	}
 }
 

@@ -27,7 +27,7 @@ func (e *explanation) firstAttemptOf(txn uint64) *txntrace.Txn {
 // summarizeRetry replaces the summary of a retry whose own commit was uneventful. That summary would say that there
 // was no conflict.
 func (e *explanation) summarizeRetry(a *why.Account, first *txntrace.Txn) {
-	isUndisturbed := a.Faults == nil && e.modelOf(a.Txn).Coordinator.Wait == nil && !why.HasAnomaly(a)
+	isUndisturbed := a.Faults == nil && e.modelOf(a.Txn).Coordinator.Wait == nil && !a.HasAnomaly()
 	if a.State != txntrace.Committed || !a.IsSettled || !isUndisturbed || a.Read != "" {
 		return
 	}

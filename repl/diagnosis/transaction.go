@@ -9,7 +9,6 @@ import (
 	"conclave/engine/protocol"
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
-	"conclave/explain/why"
 	"conclave/util/text/phrase"
 )
 
@@ -48,7 +47,7 @@ func (w *World) ExplainTransaction(txn uint64) Explanation {
 	if a.State == txntrace.Committed && a.IsSettled {
 		e.explainEarlierAttempt(e.modelOf(txn))
 	}
-	if why.IsDueToSkew(a) {
+	if a.IsDueToSkew() {
 		e.explainExceededOffset()
 	}
 	e.suggestRemedy(txn)

@@ -70,7 +70,7 @@ func (r *Report) exampleScript(e example) (string, error) {
 			break
 		}
 	}
-	rec, err := newRecorder()
+	rec, err := newRecorder(p.base.Tooling.Exercises)
 	if err != nil {
 		return "", err
 	}

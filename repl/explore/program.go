@@ -313,6 +313,7 @@ func (p *Program) threadIndex(session string) int {
 func (p *Program) On(c session.Config) {
 	p.base = session.Config{
 		Nodes: c.Nodes, Seed: c.Seed, Splits: c.Splits, Replicas: c.Replicas, Sites: c.Sites,
+		Tooling: session.ToolingConfig{Exercises: c.Tooling.Exercises},
 	}
 }
 

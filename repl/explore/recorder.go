@@ -22,8 +22,10 @@ type recorder struct {
 	err      error
 }
 
-func newRecorder() (*recorder, error) {
-	s, err := session.New(session.Config{Policy: session.KeepGoing, ReadFile: noFile})
+func newRecorder(exercises session.Exercises) (*recorder, error) {
+	s, err := session.New(session.Config{
+		Policy: session.KeepGoing, ReadFile: noFile, Tooling: session.ToolingConfig{Exercises: exercises},
+	})
 	return &recorder{sessions: s, last: map[string]*session.Result{}}, err
 }
 

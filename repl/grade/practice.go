@@ -12,19 +12,23 @@ import (
 	"conclave/repl/session"
 )
 
-func init() {
-	exercise.List = func() (list []exercise.Entry) {
-		for _, e := range Exercises() {
-			list = append(list, exercise.Entry{Number: e.Number, Name: e.Name, Title: e.Title})
-		}
-		return list
+// BuiltIn implements session.Exercises for the exercises that Exercises returns.
+type BuiltIn struct{}
+
+// List returns the exercises in order.
+func (BuiltIn) List() (list []exercise.Entry) {
+	for _, e := range Exercises() {
+		list = append(list, exercise.Entry{Number: e.Number, Name: e.Name, Title: e.Title})
 	}
-	session.SetExercises(func(name string, config session.Config) *exercise.Exercise {
-		if e, found := FindExercise(name); found {
-			return e.Rubric.forPrompt(config)
-		}
-		return nil
-	})
+	return list
+}
+
+// Find returns the exercise with a name or number, or nil.
+func (BuiltIn) Find(name string, config session.Config) *exercise.Exercise {
+	if e, found := FindExercise(name); found {
+		return e.Rubric.forPrompt(config)
+	}
+	return nil
 }
 
 // Instructions returns the lines that follow the Assignment at the prompt.

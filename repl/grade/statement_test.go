@@ -13,7 +13,9 @@ import (
 // newPrompt returns sessions whose SAVE writes to *saved.
 func newPrompt(t *testing.T, saved *string) *session.Sessions {
 	t.Helper()
-	sess, err := session.New(saving(saved))
+	config := saving(saved)
+	config.Tooling.Exercises = BuiltIn{}
+	sess, err := session.New(config)
 	if err != nil {
 		t.Fatal(err)
 	}

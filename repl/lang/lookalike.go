@@ -97,7 +97,7 @@ func (p *Parser) reparseWithUnicodeSpaces(out []Statement, line string, lineNo i
 				fix = warning.Next(p.out[k].Canonical())
 				fix.Undoes = !RowOf(stmts[i].Node).Does.Has(trait.Inspects)
 			}
-			stmts[i].setTypo(warning.WithFix(warning.UnicodeSpace(), fix))
+			stmts[i].setTypo(warning.UnicodeSpace().WithFix(fix))
 		}
 	}
 	p.out, p.errs = append(out, stmts...), nil

@@ -5,8 +5,8 @@ import (
 	"conclave/repl/lang/play"
 )
 
-// playSyntax implements customSyntax and limitChecker for play.Stmt, which is not part of this
-// package's API.
+// playSyntax implements customSyntax and limitChecker for play.Stmt, which another package
+// declares.
 type playSyntax play.Stmt
 
 // syntaxOf returns the value whose methods parse, format and check st, if it has any.

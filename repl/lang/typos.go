@@ -59,7 +59,7 @@ func (s *Statement) checkAssignments(text string) {
 		return
 	}
 	if tree, err := parse.Parse(meant, parse.Pos{}); err == nil {
-		w = warning.WithFix(w, warning.Instead(tree.Text))
+		w = w.WithFix(warning.Instead(tree.Text))
 	}
 	s.setTypo(w)
 }
@@ -88,7 +88,7 @@ func (p *Parser) checkSpelling(st *Statement, toks []token) {
 	}
 	typo := p.typoInComment(st.Node, toks)
 	if _, ignored, _ := strings.Cut(toks[len(toks)-1].text, ";"); typo.Code != "" && endsInOpenChange(ignored) {
-		typo = warning.WithFix(typo, nil)
+		typo = typo.WithFix(nil)
 	}
 	if typo.Code == "" {
 		typo = p.typoInArguments(st.Node, toks)
@@ -157,9 +157,9 @@ func (p *Parser) typoInComment(st Stmt, toks []token) warning.Warning {
 		incr, isIncr := st.(Incr)
 		if amount := comment.Text[len("-"):]; isIncr && !incr.HasBy && isInteger(amount) {
 			meant := joinStatements(Canonical(st)+" "+amount, comment.Statements)
-			return warning.WithFix(w, warning.Instead(meant))
+			return w.WithFix(warning.Instead(meant))
 		}
-		return warning.WithFix(w, warning.Next(comment.Statements))
+		return w.WithFix(warning.Next(comment.Statements))
 	}
 	value := &toks[len(toks)-2]
 	isAdjacent := end.pos.Col == value.pos.Col+utf8.RuneCountInString(value.text)+1
@@ -176,9 +176,9 @@ func (p *Parser) typoInComment(st Stmt, toks []token) warning.Warning {
 	meant := joinStatements(Canonical(tryParse(whole)), comment.Statements)
 	// A blind write needs no undo, because the fix overwrites its value.
 	if RowOf(st).operation().Reads {
-		return warning.WithFix(w, warning.Instead(meant))
+		return w.WithFix(warning.Instead(meant))
 	}
-	return warning.WithFix(w, warning.Next(meant))
+	return w.WithFix(warning.Next(meant))
 }
 
 // typoInArguments returns a warning if a key, a value or a range of st looks mistyped.
@@ -193,7 +193,7 @@ func (p *Parser) typoInArguments(st Stmt, toks []token) warning.Warning {
 		return warning.ForRange(st.From, st.To)
 	case After:
 		inner := toks[max(0, slices.IndexFunc(toks, isWriteKeyword)):]
-		return warning.WithFix(p.typoInArguments(st.Then, inner), nil)
+		return p.typoInArguments(st.Then, inner).WithFix(nil)
 	}
 	return warning.Warning{}
 }
@@ -201,14 +201,14 @@ func (p *Parser) typoInArguments(st Stmt, toks []token) warning.Warning {
 func typoInScan(st Scan) warning.Warning {
 	if prefix, hasStar := strings.CutSuffix(st.From, "*"); hasStar && prefix != "" && !st.HasTo {
 		st.Span = Span{IsPrefix: true, Prefix: prefix}
-		return warning.WithFix(warning.Wildcard(prefix, Canonical(st)), warning.Next(Canonical(st)))
+		return warning.Wildcard(prefix, Canonical(st)).WithFix(warning.Next(Canonical(st)))
 	}
 	w := warning.ForRange(st.From, st.To)
 	if w.Code == "" || st.From == st.To {
 		return w
 	}
 	st.From, st.To = st.To, st.From
-	return warning.WithFix(w, warning.Next(Canonical(st)))
+	return w.WithFix(warning.Next(Canonical(st)))
 }
 
 // typoInWords returns the warning on the first misspelt word. Its fix corrects all words.
@@ -237,9 +237,9 @@ func (p *Parser) typoInWords(st Stmt, toks []token) warning.Warning {
 		meant = MSet{Pairs: pairs}
 	}
 	if _, isMGet := st.(MGet); isMGet || RowOf(st).operation().OnlyReads() {
-		return warning.WithFix(first, warning.Next(Canonical(meant)))
+		return first.WithFix(warning.Next(Canonical(meant)))
 	}
-	return warning.WithFix(first, warning.Instead(Canonical(meant)))
+	return first.WithFix(warning.Instead(Canonical(meant)))
 }
 
 // assignedPairs returns the pairs of a PUT or an MSET whose arguments all have the form key=value, or nil.

@@ -2,6 +2,7 @@ package result
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -237,3 +238,9 @@ func (r *Result) Selected(n int) string {
 	}
 	return cmp.Or(strings.Join(rows, ", "), "EMPTY")
 }
+
+// SubstitutionNote is the note on a statement that asks for READ UNCOMMITTED.
+const SubstitutionNote = "READ UNCOMMITTED runs as READ COMMITTED: no level here shows uncommitted data"
+
+// HasSubstitution reports whether a result has the SubstitutionNote.
+func (r *Result) HasSubstitution() bool { return slices.Contains(r.Notes, SubstitutionNote) }

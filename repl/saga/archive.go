@@ -52,7 +52,7 @@ func (r *Record) archive(name string) (writes lang.Writes) {
 		return nil
 	}
 	n := min(len(r.Steps)-1, maxInlineSteps, maxArchived-r.archived)
-	if pivot := r.pivot(); pivot <= r.archived+n {
+	if pivot := r.Pivot(); pivot <= r.archived+n {
 		r.archivedPivot = pivot
 	}
 	for _, step := range r.Steps[:n] {

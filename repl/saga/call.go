@@ -22,7 +22,7 @@ type Handle struct {
 	turn      int
 	stepCount int // DO statements issued in this turn
 
-	env        environment   // nil if the client ignores deadlines
+	env        Environment   // nil if the client ignores deadlines
 	hasExpired bool          // the client's run has expired, although Known may not show that
 	expiredAt  time.Duration // the deadline of that run, if hasExpired
 	// numDecisive counts the transactions that may have committed SAGA END or the pivot without the
@@ -33,11 +33,14 @@ type Handle struct {
 // noTurn is the fencing token of a client that has not acquired the saga. Turns count from 1.
 const noTurn = 0
 
-// owns reports whether a record belongs to the client's turn. It also compares the owner, because
+// Owns reports whether a record belongs to the client's turn. It also compares the owner, because
 // the turns start again at 1 if the record is deleted.
-func (h *Handle) owns(r Record) bool {
+func (h *Handle) Owns(r Record) bool {
 	return h.turn != noTurn && r.Turn == h.turn && r.Owner == h.Owner
 }
+
+// IsFenced reports whether the client has had a turn, and r belongs to another.
+func (h *Handle) IsFenced(r Record) bool { return h.turn != noTurn && !h.Owns(r) }
 
 // phase is the purpose of a Call's next transaction. The order matters: the phases from aborting on
 // belong to an abort.
@@ -71,7 +74,7 @@ type Call struct {
 	timeout  time.Duration // of SAGA name TIMEOUT
 	isExpiry bool          // the call has no client: it compensates the saga at its deadline
 	// resetter is set for a SAGA name that observes deadlines.
-	resetter deadlineResetter
+	resetter DeadlineResetter
 	// isRepeat is set for an expiry whose predecessor did not find the record that it was due for.
 	isRepeat bool
 
@@ -135,7 +138,7 @@ func (c *Call) Orphan() { c.disconnected = true }
 // Undoing reports whether the saga is being compensated: the call has taken over a compensation, or
 // it is aborting a saga that has no pivot. Compensation continues without its client (rule J3).
 func (c *Call) Undoing() bool {
-	return c.tookOverUndo || c.phase >= aborting && c.Known.pivot() == 0
+	return c.tookOverUndo || c.phase >= aborting && c.Known.Pivot() == 0
 }
 
 // Unsure reports whether an attempt may have committed without a reply.
@@ -161,7 +164,7 @@ func (c *Call) Read(value string) lang.Writes {
 	if c.env != nil {
 		r.Deadline = c.env.Deadline(c.Name, r)
 	}
-	if c.isConfirmed && c.phase == ending && !c.owns(r) { // the next run has overwritten the record
+	if c.isConfirmed && c.phase == ending && !c.Owns(r) { // the next run has overwritten the record
 		c.Known.State = Done
 		c.followRecord()
 		return nil
@@ -176,17 +179,17 @@ func (c *Call) Read(value string) lang.Writes {
 		return c.release(c.errBadRecord(c.Key()))
 	case c.isExpiry && c.phase == aborting:
 		return c.beginExpiry()
-	case c.isForward() && r.Expired && c.owns(r):
+	case c.isForward() && r.Expired && c.Owns(r):
 		return c.release(c.errExpired())
 	case c.writes != nil && c.hasCommitted(): // the attempt that got no reply did commit (J2)
 		c.Told, c.Mine = c.stepDoneText(), true
 		return nil
-	case c.isConfirmed && c.phase == stepping && !c.owns(r): // the next run has overwritten the step
+	case c.isConfirmed && c.phase == stepping && !c.Owns(r): // the next run has overwritten the step
 		c.Told = c.stepOfEndedRunText()
 		return nil
 	case c.phase == acquiring && c.turn == noTurn:
 		return c.acquire()
-	case !c.owns(r), c.isRecordReplaced():
+	case !c.Owns(r), c.isRecordReplaced():
 		return c.handleOtherTurn()
 	case c.followRecord():
 		return nil
@@ -276,7 +279,7 @@ func (c *Call) knownStep(n int) (Step, bool) {
 // hasCommitted reports whether the record has the step of this DO.
 func (c *Call) hasCommitted() bool {
 	step, found := c.knownStep(c.position)
-	mayBeSameRun := c.owns(c.Known) || c.Known.Turn > c.turn
+	mayBeSameRun := c.Owns(c.Known) || c.Known.Turn > c.turn
 	return found && step.ID == c.step.ID && mayBeSameRun
 }
 
@@ -353,7 +356,7 @@ func (c *Call) doStep() lang.Writes {
 // beginAbort records that the saga must be compensated, so that any client can continue that work.
 func (c *Call) beginAbort() lang.Writes {
 	switch c.stepsToUndo = c.Known.Standing; {
-	case c.Known.pivot() == 0:
+	case c.Known.Pivot() == 0:
 		c.next.State = Undoing
 	// A step without compensation forbids the abort (J4). After an unknown outcome the record is
 	// still rewritten unchanged, so that the earlier attempt cannot commit late.

@@ -15,14 +15,14 @@ import (
 // SAGA END and the expiry both read and write the record, so only one of them can commit. An END
 // that has read the record before the deadline may still be that one.
 
-// deadlineResetter is told of each deadline that SAGA name stores.
-type deadlineResetter interface {
-	// ResetDeadline makes environment.Deadline return the stored deadline for a turn and all later ones.
+// DeadlineResetter is told of each deadline that SAGA name stores.
+type DeadlineResetter interface {
+	// ResetDeadline makes Environment.Deadline return the stored deadline for a turn and all later ones.
 	ResetDeadline(name string, turn int)
 }
 
-// environment is what a saga with a deadline needs to know besides its record.
-type environment interface {
+// Environment is what a saga with a deadline needs to know besides its record.
+type Environment interface {
 	// Now returns the virtual time.
 	Now() time.Duration
 	// Deadline returns the deadline that applies to a record. It is not the stored one if that
@@ -44,18 +44,18 @@ func (h *Handle) isPastDeadline() bool { return h.hasDeadline() && h.timeLeft() 
 
 // mustExpire reports whether the saga is open after its deadline, and can be compensated (J4).
 func (h *Handle) mustExpire() bool {
-	return h.isPastDeadline() && h.Known.State == Open && h.Known.pivot() == 0
+	return h.isPastDeadline() && h.Known.State == Open && h.Known.Pivot() == 0
 }
 
-// checkExpiry returns an error, and releases the saga, if it has expired or nothing can prevent
+// CheckExpiry returns an error, and releases the saga, if it has expired or nothing can prevent
 // that any more. It needs no transaction, so it also works while the record is unavailable.
-func (h *Handle) checkExpiry() error {
+func (h *Handle) CheckExpiry() error {
 	if h.turn == noTurn {
 		return nil
 	}
 	if h.Mine && h.mustExpire() {
 		latest := h.env.Latest(h.Name)
-		h.hasExpired = h.owns(latest) && (latest.Expired || h.numDecisive == 0)
+		h.hasExpired = h.Owns(latest) && (latest.Expired || h.numDecisive == 0)
 		h.expiredAt = latest.Deadline
 	}
 	if !h.hasExpired && !h.Known.Expired {
@@ -67,7 +67,7 @@ func (h *Handle) checkExpiry() error {
 
 // learnExpiry remembers it if a record shows that the client's own run has expired.
 func (h *Handle) learnExpiry(r Record) {
-	if r.Expired && h.owns(r) {
+	if r.Expired && h.Owns(r) {
 		h.hasExpired = true
 		h.expiredAt = r.Deadline
 	}
@@ -82,16 +82,16 @@ func (h *Handle) isExpiredRunUndone() bool {
 	return h.hasExpired && r.Turn > h.turn && (isLaterRun || r.State == Undone)
 }
 
-// checkSnapshot takes the record that a call without a client has read. It returns errStaleSnapshot
+// CheckSnapshot takes the record that a call without a client has read. It returns errStaleSnapshot
 // if that record is older than the turn to compensate, which the call would take for the end of its
 // work. With local timestamps, a coordinator whose clock is behind reads such records.
-func (c *Call) checkSnapshot(value string) error {
+func (c *Call) CheckSnapshot(value string) error {
 	if c.env == nil {
 		return nil
 	}
 	read, _ := Parse(value)
 	latest := Handle{Name: c.Name, Known: c.env.Latest(c.Name), env: c.env}
-	hasWork := c.owns(latest.Known) && !latest.Known.State.Over()
+	hasWork := c.Owns(latest.Known) && !latest.Known.State.Over()
 	if c.isExpiry && c.phase == aborting {
 		isUndoing := latest.hasDeadline() && latest.Known.State == Undoing
 		hasWork = c.isRepeat && (latest.mustExpire() || isUndoing)
@@ -175,7 +175,7 @@ func (c *Call) beginExpiry() lang.Writes {
 // handleTimedError takes the error of a DO or SAGA END whose saga has a deadline. It returns false
 // if the error is to be handled as in any other saga.
 func (c *Call) handleTimedError(err error) (next once.Next, isHandled bool) {
-	if c.Err = c.checkExpiry(); c.Err != nil {
+	if c.Err = c.CheckExpiry(); c.Err != nil {
 		return once.Over, true
 	}
 	if !errors.Is(err, engine.ErrUnavailable) {
@@ -198,4 +198,38 @@ func (c *Call) handleTimedError(err error) (next once.Next, isHandled bool) {
 	c.outage = err
 	c.next = Record{}
 	return once.Retry, true
+}
+
+// TakeWithDeadline is like Take, for a client that observes deadlines. timeout is 0 for a SAGA
+// without TIMEOUT.
+func TakeWithDeadline(env Environment, resetter DeadlineResetter, name, owner string, timeout time.Duration) *Call {
+	return &Call{Handle: &Handle{Name: name, Owner: owner, env: env}, timeout: timeout, resetter: resetter}
+}
+
+// Expire returns the call that compensates a saga if its deadline has passed. isRepeat means that an
+// earlier such call did not find the record.
+func Expire(env Environment, name string, isRepeat bool) *Call {
+	return &Call{Handle: &Handle{Name: name, env: env}, phase: aborting, isExpiry: true, isRepeat: isRepeat}
+}
+
+// IsUnanswered reports whether the call is a DO or SAGA END with an attempt whose outcome is unknown.
+func (c *Call) IsUnanswered() bool {
+	return c.isForward() && c.maybeCommitted && !c.mayHaveExpired
+}
+
+// Confirm tells such a call that the attempt has committed.
+func (c *Call) Confirm() { c.isConfirmed = true }
+
+// TimeLeft returns the time until the deadline of a DO or SAGA END, and whether it has one.
+func (c *Call) TimeLeft() (time.Duration, bool) {
+	if !c.hasDeadline() || !c.isForward() {
+		return 0, false
+	}
+	return c.timeLeft(), true
+}
+
+// IsUnrecordedCancel reports whether a client's call is to compensate its saga, but is not known to
+// have stored that in the record.
+func (c *Call) IsUnrecordedCancel() bool {
+	return c.phase == aborting && !c.isExpiry && !c.hasExpired
 }

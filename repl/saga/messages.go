@@ -120,7 +120,7 @@ func (c *Call) stepDoneText() string {
 	if c.Known.Standing < c.position {
 		return text + ", but has been compensated since"
 	}
-	if c.hasDeadline() && c.Known.pivot() == c.position {
+	if c.hasDeadline() && c.Known.Pivot() == c.position {
 		text += "; it has no UNDO, so the saga can no longer expire"
 	}
 	return text
@@ -213,14 +213,14 @@ func (c *Call) errStuck() error {
 func (c *Call) errPastPivot() error {
 	if c.cause == nil {
 		return view.Errorf(ErrStuck, "step %d of %s has no UNDO, so nothing is undone. Continue with DO "+
-			"and SAGA END.", c.Known.pivot(), c.named())
+			"and SAGA END.", c.Known.Pivot(), c.named())
 	}
 	advice := ": try this step again"
 	if repair.Of(c.cause).Plan.IsImpossible() {
 		advice = ""
 	}
 	return errorAfter(c.cause, errorKind(c.cause), "%sStep %d has no UNDO, so %s stays open%s.",
-		sentence(c.cause), c.Known.pivot(), c.named(), advice)
+		sentence(c.cause), c.Known.Pivot(), c.named(), advice)
 }
 
 func (c *Call) errFenced() error {
@@ -282,5 +282,5 @@ func (h *Handle) errExpired() error {
 
 func (c *Call) cannotExpireText() string {
 	return fmt.Sprintf("%s is past its deadline, but stays open: step %d has no UNDO", c.named(),
-		c.Known.pivot())
+		c.Known.Pivot())
 }

@@ -143,9 +143,9 @@ func parseStep(line string) Step {
 // count returns the number of committed steps, compensated or not.
 func (r Record) count() int { return r.archived + len(r.Steps) }
 
-// pivot returns the number, from 1, of the first step that has no compensation, or 0. After that
+// Pivot returns the number, from 1, of the first step that has no compensation, or 0. After that
 // step the saga cannot be aborted.
-func (r Record) pivot() int {
+func (r Record) Pivot() int {
 	if r.archivedPivot > 0 {
 		return r.archivedPivot
 	}

@@ -9,15 +9,11 @@ package scriptrun
 import (
 	"slices"
 
-	"conclave/engine/tooling"
 	"conclave/repl/course/syllabus"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
 )
-
-// WholeTrace is a value of session.Config.Trace that keeps the events of a whole script.
-const WholeTrace = tooling.WholeTrace
 
 // Hooks are the functions that a Runner calls. All but Collect may be nil.
 type Hooks struct {
@@ -91,7 +87,7 @@ func (r *Runner) Notes() []string {
 }
 
 func (r *Runner) handleResult(res *session.Result) {
-	r.hasSubstituted = r.hasSubstituted || result.HasSubstitution(res)
+	r.hasSubstituted = r.hasSubstituted || res.HasSubstitution()
 	r.Sessions.Tooling().ReportWarnings(r.config, res)
 	r.hooks.Result(res)
 }

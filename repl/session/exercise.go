@@ -59,13 +59,31 @@ func (t Tooling) StartExercise(e *exercise.Exercise) { t.sessions.markPractice(e
 // IsInExercise reports whether the statements from now on solve an exercise.
 func (t Tooling) IsInExercise() bool { return t.sessions.practiceAt(-1) != nil }
 
-// findExercise returns the built-in exercise with a name or number, or nil. Its Grade runs on
-// clusters with the given configuration.
-var findExercise = func(name string, config Config) *exercise.Exercise { return nil }
+// Exercises provides the exercises of EXERCISE. Package grade implements it, and cannot be imported
+// here because it runs its submissions on sessions.
+type Exercises interface {
+	// List returns the exercises in order.
+	List() []exercise.Entry
+	// Find returns the exercise with a name or number, or nil. Its Grade runs on clusters with the
+	// given configuration.
+	Find(name string, config Config) *exercise.Exercise
+}
 
-// SetExercises sets findExercise. Package grade calls it when it is initialized.
-func SetExercises(find func(name string, config Config) *exercise.Exercise) {
-	findExercise = find
+// listExercises returns the exercises that EXERCISE can start.
+func (c *Config) listExercises() []exercise.Entry {
+	if c.Tooling.Exercises == nil {
+		return nil
+	}
+	return c.Tooling.Exercises.List()
+}
+
+// findExercise returns the exercise with a name or number, or nil.
+func (c Config) findExercise(name string) *exercise.Exercise {
+	if c.Tooling.Exercises == nil {
+		return nil
+	}
+	c.practice = nil
+	return c.Tooling.Exercises.Find(name, c)
 }
 
 // checkPractice returns an error for a statement that the submission to an exercise cannot contain.
@@ -97,18 +115,17 @@ func (s *Sessions) undoPoint(first int) (int, *Error) {
 	}
 }
 
-func handleExerciseList(_ *Sessions, call *callState, _ lang.ExerciseList) *Error {
-	call.Result.Text = exercise.Table() + "\nEXERCISE 1 starts the first. SCORE then shows your points."
+func handleExerciseList(s *Sessions, call *callState, _ lang.ExerciseList) *Error {
+	call.Result.Text = exercise.Table(s.config.listExercises()) +
+		"\nEXERCISE 1 starts the first. SCORE then shows your points."
 	return nil
 }
 
 // handleExercise runs the set-up of an exercise on a new cluster, like `conclave exercise --start`.
 func handleExercise(s *Sessions, call *callState, st lang.Exercise) *Error {
-	config := s.config
-	config.practice = nil
-	e := findExercise(st.Name, config)
+	e := s.config.findExercise(st.Name)
 	if e == nil {
-		return unknownExercise(st.Name)
+		return unknownExercise(st.Name, s.config.listExercises())
 	}
 	if webpage.Current != nil {
 		return switchInPage(e.Name)
@@ -157,9 +174,9 @@ func workNotStored() *Error {
 	return errs.New(errcode.IO, "your work here is not stored.").Advise("SAVE it first.")
 }
 
-func unknownExercise(name string) *Error {
+func unknownExercise(name string, known []exercise.Entry) *Error {
 	var names []string
-	for _, e := range exercise.List() {
+	for _, e := range known {
 		names = append(names, e.Name)
 	}
 	err := errs.New(errcode.NoSuchLesson, "there is no exercise %s.", lang.Quote(name))

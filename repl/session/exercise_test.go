@@ -1,3 +1,8 @@
 package session_test
 
-import _ "conclave/repl/grade" // it provides the exercises of the examples in HELP
+import (
+	"conclave/repl/grade"
+	"conclave/repl/session"
+)
+
+func init() { session.BuiltInExercises = grade.BuiltIn{} }

@@ -83,3 +83,7 @@ func (s *Sessions) hasOpenErrorBefore(f Failure) bool {
 	}
 	return false
 }
+
+// FailedStatement returns the Session and the Statement of the result that has caused f. Both are "" if f is
+// no error of a statement.
+func (f Failure) FailedStatement() (session, statement string) { return f.session, f.canonical }

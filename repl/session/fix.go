@@ -53,7 +53,7 @@ func (s *Sessions) offerFixOfWarnings(c *client, r *Result, entry int) (advice s
 	var chosen *warning.Warning
 	var fix warning.Fix
 	for i, w := range r.Warnings {
-		r.Warnings[i] = warning.WithFix(w, nil)
+		r.Warnings[i] = w.WithFix(nil)
 		candidate := warning.FixOf(w)
 		if candidate == nil || !endsLine || fix.Undoes {
 			continue

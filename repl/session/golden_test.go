@@ -205,12 +205,16 @@ func cellText(col result.Column, c result.Cell) string {
 // newOnEngine returns sessions on a simulated cluster.
 func newOnEngine(t *testing.T, config Config) *Sessions {
 	t.Helper()
+	config.Tooling.Exercises = BuiltInExercises
 	s, err := New(config)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return s
 }
+
+// BuiltInExercises is set in exercise_test.go, because the tests inside this package cannot import grade.
+var BuiltInExercises Exercises
 
 // checkJournalRebuildsCluster checks that no change has bypassed the journal.
 func checkJournalRebuildsCluster(t *testing.T, s *Sessions) {

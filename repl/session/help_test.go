@@ -19,6 +19,7 @@ func TestHelpExamples(t *testing.T) {
 		s, err := New(Config{
 			Policy:  Stop,
 			Screen:  true,
+			Tooling: ToolingConfig{Exercises: BuiltInExercises},
 			Explore: func(lang.Explore, []byte, Config, func() bool) (e Explored) { return e },
 			Compare: func(Script, []string, Config, func() bool) (*result.Table,
 				string) {

@@ -15,6 +15,7 @@ import (
 	"conclave/repl/session/internal/stmt"
 	"conclave/repl/sheet"
 	"conclave/sql/catalog"
+	"conclave/sql/importer"
 	"conclave/util/text/csvfile"
 	"conclave/util/text/phrase"
 )
@@ -208,7 +209,7 @@ func checkImportWouldBlock(cluster *engine.Cluster, txn uint64, pairs []sheet.Pa
 }
 
 // describeSkipped lists the skipped rows by reason: "1 row left out: header (line 1)".
-func describeSkipped(rows []sheet.Skipped) string {
+func describeSkipped(rows []importer.Skipped) string {
 	const most = 5
 	lines := map[string][]string{}
 	var order []string

@@ -17,8 +17,8 @@ import (
 
 // This file says what a statement writes, or was meant to do if it did not parse.
 
-// opsOf returns the operations of a key-value statement. Those of a DO include its compensation.
-func opsOf(st lang.Stmt) (ops []engine.Op) {
+// OpsOf returns the operations of a key-value statement. Those of a DO include its compensation.
+func OpsOf(st lang.Stmt) (ops []engine.Op) {
 	switch st := st.(type) {
 	case lang.MSet:
 		for _, p := range st.Pairs {
@@ -29,10 +29,10 @@ func opsOf(st lang.Stmt) (ops []engine.Op) {
 			ops = append(ops, engine.Op{Kind: engine.OpGet, Key: key})
 		}
 	case lang.Exists:
-		return opsOf(lang.MGet(st))
+		return OpsOf(lang.MGet(st))
 	case lang.Do:
 		for _, write := range slices.Concat(st.Writes, st.Undo) {
-			ops = append(ops, opsOf(write)...)
+			ops = append(ops, OpsOf(write)...)
 		}
 	}
 	if op, isOp := stmt.OpOf(st); isOp {
@@ -45,7 +45,7 @@ func opsOf(st lang.Stmt) (ops []engine.Op) {
 func writeOf(st lang.Stmt, text string) (w warning.Write, isWrite bool) {
 	w.Text = text
 	_, w.IsImport = st.(lang.Import)
-	for _, op := range opsOf(st) {
+	for _, op := range OpsOf(st) {
 		w.Keys = append(w.Keys, op.Key)
 		w.Overwrites = !operation.Of(op.Kind).Reads || operation.Of(op.Kind).Has(operation.FieldNew)
 	}

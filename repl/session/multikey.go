@@ -29,7 +29,7 @@ func handleExists(s *Sessions, call *callState, st lang.Exists) *Error {
 
 // readKeys runs MGET or EXISTS.
 func readKeys(s *Sessions, call *callState, st lang.Stmt) *Error {
-	b := &batch{ops: opsOf(st)}
+	b := &batch{ops: OpsOf(st)}
 	o := s.settings.TxnOptions()
 	o.ReadOnly = true
 	if o.Isolation == engine.ReadCommitted {
@@ -40,7 +40,7 @@ func readKeys(s *Sessions, call *callState, st lang.Stmt) *Error {
 
 // handleMSet writes several keys atomically.
 func handleMSet(s *Sessions, call *callState, st lang.MSet) *Error {
-	b := &batch{ops: opsOf(st)}
+	b := &batch{ops: OpsOf(st)}
 	for i := range b.ops {
 		s.warnOfDescriptor(call, &b.ops[i])
 		// The SQL catalog is told of every write, because the key may belong to a table.

@@ -58,7 +58,7 @@ func checkBareName(s *Sessions, st lang.Statement, at Place) (_ lang.Statement, 
 		isLiteral = slices.ContainsFunc(s.cluster.Prepared(), func(p engine.PreparedView) bool { return p.Name == word })
 	}
 	if !isLiteral && st.Remark == "" {
-		m = warning.WithFix(warning.OtherReading(word, readAs, kind, advice), fix)
+		m = warning.OtherReading(word, readAs, kind, advice).WithFix(fix)
 	}
 	return st, m
 }
@@ -84,7 +84,7 @@ func describeAmbiguity(st lang.Statement, kind, advice, holder string) (_ warnin
 	}
 	asRange := spelled("RANGE " + word)
 	fix := &warning.Fix{Statements: []string{asRange}, Undoes: !isReadOnly(st.Node)}
-	return warning.WithFix(warning.KeyOrRange(word, holder, asKey, asRange), fix), asRange
+	return warning.KeyOrRange(word, holder, asKey, asRange).WithFix(fix), asRange
 }
 
 // The kinds of names that make the choice of a range ambiguous.

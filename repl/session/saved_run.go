@@ -121,7 +121,7 @@ func (s *Sessions) endSavedRun(hasDiffered bool) {
 //
 //	every statement of old.kv ran, but 2 results differ, first in line 8.
 //	Another release may be the cause. SAVE records today's results.
-func (r scriptReport) DescribeReplay(isPartial bool) []string {
+func (r ScriptReport) DescribeReplay(isPartial bool) []string {
 	if r.FirstDifference == nil {
 		return nil
 	}
@@ -162,7 +162,7 @@ func (r scriptReport) DescribeReplay(isPartial bool) []string {
 }
 
 // keepGoingOr returns the advice to use --keep-going or, if the command has no such flag, other.
-func (r scriptReport) keepGoingOr(other string) string {
+func (r ScriptReport) keepGoingOr(other string) string {
 	if r.hasKeepGoing {
 		return "use --keep-going"
 	}

@@ -89,7 +89,7 @@ func (s *Sessions) passSelectedErrors(isSelected func(Failure) bool) {
 
 // PassedErrors returns the errors that the script has passed, in the order in which they occurred. Each
 // message ends with the expectation that would match it.
-func (r scriptReport) PassedErrors() []Failure {
+func (r ScriptReport) PassedErrors() []Failure {
 	passed := inOrder(slices.Clone(r.passed))
 	for i := range passed {
 		// The message of any other error already advises an EXPECT.
@@ -115,7 +115,7 @@ func (sc *script) unsafeFailure(st *lang.Statement, at Place) Failure {
 }
 
 // adviceAfterUnsafe is stopAdvice for an unsafeFailure.
-func (r scriptReport) adviceAfterUnsafe(count string) []string {
+func (r ScriptReport) adviceAfterUnsafe(count string) []string {
 	lines := []string{count + " To go on, expect each earlier error:"}
 	for _, f := range inOrder(slices.Clone(r.passed)) {
 		lines = append(lines, "  "+f.howToExpect())
@@ -125,7 +125,7 @@ func (r scriptReport) adviceAfterUnsafe(count string) []string {
 
 // StopSentences returns the lines of Describe as one line, for a script that passes errors and has halted
 // nevertheless. Otherwise, and for a saved run, it returns "".
-func (r scriptReport) StopSentences() string {
+func (r ScriptReport) StopSentences() string {
 	if r.hasKeepGoing || r.FirstDifference != nil {
 		return ""
 	}
@@ -150,4 +150,9 @@ func joinAdvice(lines []string) string {
 		followsItem = isItem
 	}
 	return text.String()
+}
+
+// HasOutsideEffect reports whether st writes a file, or lets a later COMMIT call another process.
+func HasOutsideEffect(st lang.Stmt) bool {
+	return journal.TraitsOf(st).Has(journal.OutsideEffect)
 }

@@ -29,8 +29,8 @@ func (t Tooling) ForgetScript() {
 	s.script = script{failures: s.script.untakenFailures(), lastOrder: s.script.lastOrder}
 }
 
-// scriptReport is the outcome of a script so far.
-type scriptReport struct {
+// ScriptReport is the outcome of a script so far.
+type ScriptReport struct {
 	// Failures are in the order in which they were confirmed. TakeFailures removes all but the first.
 	Failures []Failure
 	// FirstDifference is the first result of a saved run that has differed in its replay, or nil.
@@ -45,10 +45,10 @@ type scriptReport struct {
 }
 
 // ScriptReport returns the outcome of the script so far. It changes nothing.
-func (t Tooling) ScriptReport() scriptReport { return t.sessions.scriptReport() }
+func (t Tooling) ScriptReport() ScriptReport { return t.sessions.scriptReport() }
 
-func (s *Sessions) scriptReport() scriptReport {
-	return scriptReport{
+func (s *Sessions) scriptReport() ScriptReport {
+	return ScriptReport{
 		Failures:        s.script.failures,
 		FirstDifference: s.script.saved.first,
 		hasHalted:       s.script.halted,
@@ -61,14 +61,14 @@ func (s *Sessions) scriptReport() scriptReport {
 }
 
 // WithoutKeepGoing returns the report for a command that has no flag --keep-going.
-func (r scriptReport) WithoutKeepGoing() scriptReport {
+func (r ScriptReport) WithoutKeepGoing() ScriptReport {
 	r.hasKeepGoing = false
 	return r
 }
 
 // Describe returns the lines to print after a replay that has differed, or after a script that has left
 // statements out, and otherwise nil. isPartial means that statements remain which LeaveOut has not counted.
-func (r scriptReport) Describe(isPartial bool) []string {
+func (r ScriptReport) Describe(isPartial bool) []string {
 	if r.FirstDifference != nil {
 		return r.DescribeReplay(isPartial)
 	}
@@ -79,7 +79,7 @@ func (r scriptReport) Describe(isPartial bool) []string {
 }
 
 // adviseAfterStop returns the stopAdvice for the first failure, which must exist.
-func (r scriptReport) adviseAfterStop(isPartial bool, keepGoing string) []string {
+func (r ScriptReport) adviseAfterStop(isPartial bool, keepGoing string) []string {
 	first := r.Failures[0]
 	if first.kind == unsafeStatement {
 		return r.adviceAfterUnsafe(describeNotRun(r.numNotRun, isPartial))

@@ -251,7 +251,7 @@ func (f sourcedFile) finishAtPrompt() *Error {
 }
 
 // adviseAfterStop adds to the error of a SOURCE how many statements were not run, and how to go on.
-func (f sourcedFile) adviseAfterStop(err *Error, report scriptReport) *Error {
+func (f sourcedFile) adviseAfterStop(err *Error, report ScriptReport) *Error {
 	lines := report.adviseAfterStop(false, "run conclave -i --keep-going "+lang.Quote(f.path))
 	if len(lines) == 0 {
 		return err
@@ -360,3 +360,6 @@ func withFullStop(err error) string {
 
 // AtHome expands a leading ~/ in path, as a shell does.
 func AtHome(path string) string { return stmt.AtHome(path) }
+
+// ResolvePath returns the path of the file that a statement of script calls name.
+func ResolvePath(script, name string) string { return stmt.Path(Place{File: script}, name) }

@@ -148,6 +148,3 @@ func (t Tooling) TxnOptionsOf(name string) engine.TxnOptions {
 	}
 	return t.sessions.settings.TxnOptions()
 }
-
-// OpsOf returns the operations of a statement on keys.
-func OpsOf(st lang.Stmt) []engine.Op { return opsOf(st) }

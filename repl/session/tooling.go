@@ -26,6 +26,9 @@ type ToolingConfig struct {
 	// flag --keep-going, so their advice does not name that flag.
 	PassesErrors bool
 
+	// Exercises provides the exercises of EXERCISE. If it is nil, there are none.
+	Exercises Exercises
+
 	// HandleLimit receives the limits of a verdict of EXPLORE or COMPARE. If it is nil, the limits are
 	// part of the verdict's text.
 	HandleLimit func(verdict.Limit)

@@ -39,7 +39,7 @@ func (call *callState) warnBeforeRun(s *Sessions, st *lang.Statement, written la
 	case lang.Put:
 		call.warnOfOwnID(s, node.Key)
 	case lang.Do:
-		for _, op := range opsOf(node) {
+		for _, op := range OpsOf(node) {
 			s.warnOfDescriptor(call, &op)
 		}
 	}
@@ -202,7 +202,7 @@ func (t Tooling) ReportWarnings(config Config, r *Result) {
 		return
 	}
 	for _, w := range r.Warnings {
-		for _, line := range warning.Lines(w, r.File, r.Line) {
+		for _, line := range w.Lines(r.File, r.Line) {
 			config.Tooling.HandleWarning(line)
 		}
 	}

@@ -39,7 +39,7 @@ func (call *callState) checkHandWritten(s *Sessions, st lang.Stmt) {
 	}
 	valueOf := func(key string) string { return s.peek(call.client, key) }
 	isSeen := map[string]bool{}
-	for _, op := range opsOf(st) {
+	for _, op := range OpsOf(st) {
 		isValidKey := op.Key != "" && len(op.Key) <= lang.MaxKey
 		isIncrement := operation.Of(op.Kind).Has(operation.FieldBy) && isValidKey
 		if isIncrement && !isSeen[op.Key] && valueOf(op.Key) == "" {

@@ -161,17 +161,17 @@ func (c *client) trackFailure(r *Result, causes rollbackCauses) {
 	canGoOn := c.Txn != nil && !c.conn.HasFailed()
 	switch {
 	case canGoOn && r.Error != nil && lang.RowOf(r.Stmt).Does.Has(lang.Transactional):
-		c.survived = txnFailure{r.Txn, describeAsCause(r.Error)}
+		c.survived = txnFailure{r.Txn, DescribeAsCause(r.Error)}
 	case canGoOn: // ROLLBACK TO has undone the failure, if there was one
 		delete(causes, c.Txn.ID())
 	case r.Error != nil && r.Txn != "":
 		txn, _ := phrase.ParseTxn(r.Txn)
-		causes.add(txn, describeAsCause(r.Error))
+		causes.add(txn, DescribeAsCause(r.Error))
 	}
 }
 
-// describeAsCause words the error of a statement so that it can follow "because".
-func describeAsCause(err *Error) string {
+// DescribeAsCause words the error of a statement so that it can follow "because".
+func DescribeAsCause(err *Error) string {
 	reason := "a statement failed with " + err.Code
 	if err.Code == errcode.ReadOnly {
 		reason += ", as a read-only transaction may neither write nor lock"
@@ -182,7 +182,7 @@ func describeAsCause(err *Error) string {
 	return reason
 }
 
-// explainView returns the session in the form that package explain reads. Its On is the blocked
+// explainView returns the session in the form that package diagnosis reads. Its On is the blocked
 // statement, if any.
 func (c *client) explainView() diagnosis.Client {
 	v := diagnosis.Client{Name: c.Name}
@@ -201,7 +201,7 @@ func (c *client) explainView() diagnosis.Client {
 	return v
 }
 
-// explainer returns the state from which package explain builds its explanations.
+// explainer returns the state from which package diagnosis builds its explanations.
 func (s *Sessions) explainer() *diagnosis.World {
 	now := s.effectiveSettings()
 	// Vanished holds the transactions of disconnected clients, with the time of their rollback.

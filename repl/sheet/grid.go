@@ -9,25 +9,16 @@ import (
 	"conclave/util/text/csvfile"
 )
 
-type (
-	// Grid holds the cells of a file, for a caller that interprets the columns itself.
-	Grid = importer.Grid
-	// Line is a non-empty row, without its trailing empty cells.
-	Line = importer.Line
-	// Skipped is a skipped row and the reason for skipping it.
-	Skipped = importer.Skipped
-)
-
 // ReadGrid parses a file into cells. It uses only the Separator and Encoding options.
-func ReadGrid(src []byte, o Options) (g Grid, err *Error) {
+func ReadGrid(src []byte, o Options) (g importer.Grid, err *Error) {
 	rows, empty, notes, err := readLines(src, o)
 	if err != nil {
 		return g, err
 	}
-	rows = slices.DeleteFunc(rows, func(r Line) bool {
+	rows = slices.DeleteFunc(rows, func(r importer.Line) bool {
 		fence := len(r.Cells) == 1 && strings.HasPrefix(r.Cells[0], "```")
 		if fence {
-			g.Left = append(g.Left, Skipped{Line: r.Number, Why: "fence of Markdown"})
+			g.Left = append(g.Left, importer.Skipped{Line: r.Number, Why: "fence of Markdown"})
 		}
 		return fence
 	})
@@ -41,14 +32,14 @@ func ReadGrid(src []byte, o Options) (g Grid, err *Error) {
 			last.Cells[0], last.Number))
 	}
 	for _, line := range empty {
-		g.Left = append(g.Left, Skipped{Line: line, Why: "empty"})
+		g.Left = append(g.Left, importer.Skipped{Line: line, Why: "empty"})
 	}
 	g.Lines = rows
 	// Only a few lines can be titles: a one-column list may contain a comma far down.
 	const maxTitles = 4
 	head := rows[:min(len(rows)-1, maxTitles+1)]
-	if i := slices.IndexFunc(head, func(r Line) bool { return filled(r) > 1 }); i > 0 {
-		if slices.ContainsFunc(rows[i+1:], func(r Line) bool { return filled(r) > 1 }) {
+	if i := slices.IndexFunc(head, func(r importer.Line) bool { return filled(r) > 1 }); i > 0 {
+		if slices.ContainsFunc(rows[i+1:], func(r importer.Line) bool { return filled(r) > 1 }) {
 			g.Titles = i
 		}
 	}
@@ -57,14 +48,14 @@ func ReadGrid(src []byte, o Options) (g Grid, err *Error) {
 
 // readLines returns the rows of a file, the numbers of its empty lines, and a note if the encoding
 // was guessed.
-func readLines(src []byte, o Options) (rows []Line, empty []int, notes []string, _ *Error) {
+func readLines(src []byte, o Options) (rows []importer.Line, empty []int, notes []string, _ *Error) {
 	file, err := csvfile.Read(src, o.Separator, o.Encoding)
 	if err != nil {
 		return nil, nil, nil, (*Error)(err)
 	}
-	rows = make([]Line, len(file.Rows))
+	rows = make([]importer.Line, len(file.Rows))
 	for i, row := range file.Rows {
-		rows[i] = Line(row)
+		rows[i] = importer.Line(row)
 	}
 	if file.GuessedWord != "" {
 		notes = []string{"not UTF-8, so read as Windows-1252, as in " + file.GuessedWord +
@@ -73,4 +64,7 @@ func readLines(src []byte, o Options) (rows []Line, empty []int, notes []string,
 	return rows, file.Empty, notes, nil
 }
 
-func filled(r Line) int { return csvfile.Filled(r.Cells) }
+func filled(r importer.Line) int { return csvfile.Filled(r.Cells) }
+
+// Grid holds the cells of a file.
+type Grid = importer.Grid

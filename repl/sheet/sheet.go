@@ -22,8 +22,8 @@ type Options struct {
 // Table holds the pairs read from a file.
 type Table struct {
 	Pairs []Pair
-	Left  []Skipped // the skipped rows
-	Notes []string  // warnings about guesses
+	Left  []importer.Skipped // the skipped rows
+	Notes []string           // warnings about guesses
 }
 
 // Pair is a key, its value and their line number.
@@ -74,13 +74,13 @@ func Read(src []byte, o Options) (*Table, *Error) {
 	}
 	t.warnAboutValues(rows[len(rows)-1])
 	t.warnAboutColumnOrder(rows, names)
-	slices.SortStableFunc(t.Left, func(a, b Skipped) int { return a.Line - b.Line })
+	slices.SortStableFunc(t.Left, func(a, b importer.Skipped) int { return a.Line - b.Line })
 	return t, nil
 }
 
 func (t *Table) skip(why string, lines ...int) {
 	for _, line := range lines {
-		t.Left = append(t.Left, Skipped{Line: line, Why: why})
+		t.Left = append(t.Left, importer.Skipped{Line: line, Why: why})
 	}
 }
 
@@ -95,7 +95,7 @@ var totalLabel = lazy.Regexp(
 
 // warnAboutValues adds notes about likely mistakes: a formatted number, which INCR and INVARIANT
 // treat as text, and a totals row at the end.
-func (t *Table) warnAboutValues(last Line) {
+func (t *Table) warnAboutValues(last importer.Line) {
 	note := func(format string, args ...any) {
 		t.Notes = append(t.Notes, fmt.Sprintf(format, args...))
 	}
@@ -116,9 +116,9 @@ var keyName = lazy.Regexp(`(?i)(?:^|[ _])(?:key|id|no|nr|number|code|year|date)\
 
 // warnAboutColumnOrder adds a note if another column looks more like the keys than the first: it is
 // named "key", or it has words where the first has numbers.
-func (t *Table) warnAboutColumnOrder(rows []Line, names []string) {
+func (t *Table) warnAboutColumnOrder(rows []importer.Line, names []string) {
 	numbers := func(c int) bool {
-		return !slices.ContainsFunc(rows, func(r Line) bool {
+		return !slices.ContainsFunc(rows, func(r importer.Line) bool {
 			return c < len(r.Cells) && !importer.LooksNumeric(r.Cells[c])
 		})
 	}
@@ -136,7 +136,7 @@ func (t *Table) Sample() string {
 }
 
 // addPairs adds a pair for each cell after the first of its row.
-func (t *Table) addPairs(rows []Line, names []string, prefix string) *Error {
+func (t *Table) addPairs(rows []importer.Line, names []string, prefix string) *Error {
 	seen := make(map[string]int, len(rows))
 	t.Pairs = make([]Pair, 0, len(rows))
 	for _, r := range rows {
@@ -178,7 +178,7 @@ func (t *Table) addPairs(rows []Line, names []string, prefix string) *Error {
 
 // hasHeader reports whether the first row is a header. Unless option decides, it is one if it has a
 // word in a column that is otherwise numeric, and is not if it has a number there.
-func hasHeader(rows []Line, option string) (is bool, err *Error) {
+func hasHeader(rows []importer.Line, option string) (is bool, err *Error) {
 	first, wide := rows[0], len(rows[0].Cells) > 2
 	startsWithWord, startsWithNumber := importer.ClassifyFirstLine(rows)
 	looksLikeHeader := !startsWithNumber && (startsWithWord || wide)

@@ -9,8 +9,7 @@ import "slices"
 
 // isAbandoned reports whether a pending transaction can no longer commit, although the store has not aborted it yet.
 func (c *Catalog) isAbandoned(t *Txn) bool {
-	store, canTell := c.Store.(interface{ IsAbandoned(txn uint64) bool })
-	return t.outcomeUnknown && canTell && store.IsAbandoned(t.ID)
+	return t.outcomeUnknown && c.Store.IsAbandoned(t.ID)
 }
 
 // endAbandoned ends the abandoned transactions as aborted, and reports whether there were any.

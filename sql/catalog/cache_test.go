@@ -26,8 +26,10 @@ type cacheSession struct {
 	outcome  Outcome
 }
 
-func (r *cacheRun) Outcome(uint64) Outcome { return Undecided }
-func (r *cacheRun) Newest(string) string   { return r.versions[len(r.versions)-1] }
+func (r *cacheRun) Outcome(uint64) Outcome  { return Undecided }
+func (r *cacheRun) Newest(string) string    { return r.versions[len(r.versions)-1] }
+func (r *cacheRun) IsAbandoned(uint64) bool { return false }
+func (r *cacheRun) IsDown(string) bool      { return false }
 
 func (r *cacheRun) randomTable() *schema.Table {
 	n := r.IntN(5)

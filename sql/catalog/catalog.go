@@ -69,6 +69,10 @@ type Store interface {
 	Outcome(txn uint64) Outcome
 	// Newest returns the latest committed value of a key, or "".
 	Newest(key string) string
+	// IsAbandoned reports whether a transaction that is in doubt can no longer commit.
+	IsAbandoned(txn uint64) bool
+	// IsDown reports whether the node that has a key is down, so that Newest cannot read the key.
+	IsDown(key string) bool
 }
 
 // Outcome is the outcome of a transaction.
@@ -528,7 +532,7 @@ func (c *Catalog) lookInStore(name string) *schema.Table {
 	descriptor := c.Store.Newest(name)
 	// A table whose node is down still exists, and hides others of its name in the search path.
 	if cached := c.tables[name]; descriptor == "" && cached != nil && cached.table != nil {
-		if store, canFail := c.Store.(interface{ IsDown(key string) bool }); canFail && store.IsDown(name) {
+		if c.Store.IsDown(name) {
 			return cached.table
 		}
 	}

@@ -49,7 +49,7 @@ func (rt *Router) Route(r *exec.Run, op *engine.Op, txn interface{ Node() string
 	if r != nil && r.InSideTxn() {
 		return nil, true, nil
 	}
-	if r != nil && exec.ExecutorOf(r).LocksForSession() {
+	if r != nil && r.Executor.LocksForSession() {
 		if holder, err = r.Advisory.Holder(op.Key, r.Simulated, txn.Node()); err == nil {
 			op.Part = engine.FirstPart
 			return holder, false, nil

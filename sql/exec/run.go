@@ -4,7 +4,6 @@
 // can therefore wait for a lock or for STEP without a goroutine, can be snapshotted and restored,
 // and runs on every store. Isolation, waiting and commit come from the key operations.
 //
-// Run, Job and Answer are released through aliases in repl/sql, so their exported names are frozen.
 // The work is done by an Executor, which hands schema changes to a definer (ddl.go) and a migrator
 // (ddl_migrate.go), and EXPLAIN to an explainer (explain.go).
 //
@@ -141,32 +140,29 @@ func VerbOf(a *Answer) string {
 type Run struct {
 	Job
 	Answer
-	executor Executor
+	Executor Executor
 }
-
-// ExecutorOf returns the executor of a run. It is no method, because that would be released.
-func ExecutorOf(r *Run) *Executor { return &r.executor }
 
 // Start starts the job, or restarts it, possibly in another transaction.
 func (r *Run) Start() {
-	r.executor.Job, r.executor.Answer = &r.Job, &r.Answer
-	r.executor.start()
+	r.Executor.Job, r.Executor.Answer = &r.Job, &r.Answer
+	r.Executor.start()
 }
 
 // Next takes the result of the previous operation (nil on the first call) and returns the next
 // operation. When the statement is finished it returns nil and the statement's error.
-func (r *Run) Next(last *engine.Result) (*engine.Op, error) { return r.executor.nextOp(last) }
+func (r *Run) Next(last *engine.Result) (*engine.Op, error) { return r.Executor.nextOp(last) }
 
 // InSideTxn reports whether the latest operation must run in a transaction of its own, and not in
 // that of the statement. Sequences and the checks of foreign keys need that.
-func (r *Run) InSideTxn() bool { return r.executor.inSideTxn }
+func (r *Run) InSideTxn() bool { return r.Executor.inSideTxn }
 
 // TakeMerged returns the reads that the latest operation replaces, if it is one scan that covers
 // several spans so that they share a snapshot. It returns them only once.
 func (r *Run) TakeMerged() (reads []engine.Op) {
-	for _, s := range r.executor.merged {
+	for _, s := range r.Executor.merged {
 		reads = append(reads, s.Read())
 	}
-	r.executor.merged = nil
+	r.Executor.merged = nil
 	return reads
 }

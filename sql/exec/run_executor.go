@@ -20,8 +20,6 @@ import (
 // Executor is the state of a Run. It advances in steps, each of which queues key operations or
 // chooses the next step. A step is a function or a method expression, never a closure, so all state
 // is in this struct and can be snapshotted. A step that halts the run is called again later.
-//
-// No public package has an alias of Executor, so its methods are free to change.
 type Executor struct {
 	*Job
 	*Answer
@@ -157,7 +155,7 @@ func (r *Executor) nextOp(last *engine.Result) (*engine.Op, error) {
 		return r.nextOp(nil) // the statement was cancelled
 	}
 	r.next++
-	// Became, a released name, is the summary of the operations that a result shows.
+	// Became is the summary of the operations that a result shows.
 	r.Became.add(&r.ops[r.next-1])
 	return &r.ops[r.next-1], nil
 }

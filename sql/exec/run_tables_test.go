@@ -7,8 +7,7 @@ import (
 	"conclave/engine"
 )
 
-// Saved runs depend on the timestamp and the events of this read, which a client of the server skips.
-func TestScriptReadsSchemaThatChangedTwice(t *testing.T) {
+func TestSchemaThatChangedTwiceIsCached(t *testing.T) {
 	s := newMapStore(t, false, engine.TxnOptions{})
 	s.catalog.Shared = false
 	s.run("CREATE TABLE t (id int PRIMARY KEY)")
@@ -33,8 +32,8 @@ func TestScriptReadsSchemaThatChangedTwice(t *testing.T) {
 	}
 	s.catalog.End(&s.txn, s.Outcome(s.txn.ID))
 	s.run("SELECT * FROM t")
-	if reads != 1 {
-		t.Errorf("the descriptor was read %d times, want 1", reads)
+	if reads != 0 {
+		t.Errorf("the descriptor was read %d times, want 0", reads)
 	}
 }
 

@@ -40,6 +40,8 @@ func newMapStore(t *testing.T, isLockless bool, options engine.TxnOptions) *mapS
 
 func (s *mapStore) Outcome(uint64) catalog.Outcome { return catalog.Committed }
 func (s *mapStore) Newest(key string) string       { return s.values[key] }
+func (s *mapStore) IsAbandoned(uint64) bool        { return false }
+func (s *mapStore) IsDown(string) bool             { return false }
 
 func (s *mapStore) apply(op *engine.Op, isAside bool) (r engine.Result) {
 	if s.fail != nil {

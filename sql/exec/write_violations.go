@@ -15,7 +15,7 @@ import (
 
 // setViolated sets the fields that identify a constraint.
 func setViolated(err *sqlerr.Error, t *schema.Table, constraint string) {
-	sqlerr.WireOf(err).Schema = t.Schema()
+	err.Wire.Schema = t.Schema()
 	err.Table = t.LocalName()
 	err.Constraint = constraint
 }
@@ -40,7 +40,7 @@ func (r *Executor) notNullViolation(t *schema.Table, col *schema.Column, row typ
 		return sqlerr.WithWireMessage(err, `column "%s" of relation "%s" contains null values`,
 			col.Name, err.Table)
 	}
-	sqlerr.WireOf(err).Detail = r.rowDetail(t, row)
+	err.Wire.Detail = r.rowDetail(t, row)
 	return sqlerr.WithWireMessage(err,
 		`null value in column "%s" of relation "%s" violates not-null constraint`, col.Name, err.Table)
 }
@@ -69,7 +69,7 @@ func (r *Executor) checkViolation(t *schema.Table, check schema.Check, row types
 		return sqlerr.WithWireMessage(err,
 			`check constraint "%s" of relation "%s" is violated by some row`, check.Name, err.Table)
 	}
-	sqlerr.WireOf(err).Detail = r.rowDetail(t, row)
+	err.Wire.Detail = r.rowDetail(t, row)
 	return sqlerr.WithWireMessage(err, `new row for relation "%s" violates check constraint "%s"`,
 		err.Table, check.Name)
 }
@@ -104,7 +104,7 @@ func (r *Executor) duplicate(w *write, format string) *sqlerr.Error {
 	err.Detail = key + " already exists."
 	if r.ddl != nil {
 		message = `could not create unique index "` + err.Constraint + `"`
-		sqlerr.WireOf(err).Detail = key + " is duplicated."
+		err.Wire.Detail = key + " is duplicated."
 	}
 	return r.File.Locate(sqlerr.WithWireMessage(err, "%s", message), w.n, column)
 }

@@ -56,8 +56,8 @@ func classifyColumn(lines []Line, c int) (hasNumbers, hasText bool) {
 }
 
 // DoubtfulHeader returns the line that names the columns of a new table, and reports whether that line looks
-// like data. It is no method of File, because that would be released.
-func DoubtfulHeader(f *File) (header Line, looksLikeData bool) {
+// like data.
+func (f *File) DoubtfulHeader() (header Line, looksLikeData bool) {
 	body, _ := f.withoutFootnotes(f.Lines[f.Titles+1:])
 	_, hasNumber := ClassifyFirstLine(f.Lines[f.Titles:][:1+len(body)])
 	return f.Lines[f.Titles], hasNumber && f.Header == ""

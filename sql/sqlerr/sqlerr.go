@@ -185,7 +185,9 @@ type Error struct {
 
 	isUnsupported bool
 	at            Pos // the argument of At
-	wire          Wire
+
+	// Wire holds the fields that only connections get.
+	Wire Wire
 }
 
 // Error returns the code, what is wrong, and how to fix it.

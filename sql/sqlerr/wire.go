@@ -9,7 +9,6 @@ import (
 
 // Drivers read more of an error than its SQLSTATE: they parse some messages, and compare some
 // fields. An Error therefore has a second form for connections, beside the sentence that scripts get.
-// Error is part of the public API, so functions take the place of methods here.
 
 // These are the functions of PostgreSQL that drivers look for in the field Routine, to decide
 // whether to prepare a statement again.
@@ -31,30 +30,27 @@ type Wire struct {
 	Position int
 }
 
-// WireOf returns the fields of e that only connections get.
-func WireOf(e *Error) *Wire { return &e.wire }
-
 // WithWireMessage sets the message that connections get, and returns e.
 func WithWireMessage(e *Error, format string, args ...any) *Error {
-	e.wire.Message = fmt.Sprintf(format, args...)
+	e.Wire.Message = fmt.Sprintf(format, args...)
 	return e
 }
 
 // WithRoutine sets the field Routine, and returns e.
 func WithRoutine(e *Error, routine string) *Error {
-	e.wire.Routine = routine
+	e.Wire.Routine = routine
 	return e
 }
 
 // WithWireHint sets the advice that connections get, where the prompt's would not work. It returns e.
 func WithWireHint(e *Error, hint string) *Error {
-	e.wire.Hint = hint
+	e.Wire.Hint = hint
 	return e
 }
 
 // WithPosition sets the position that connections get, and returns e.
 func WithPosition(e *Error, at Pos) *Error {
-	e.wire.Pos = at
+	e.Wire.Pos = at
 	return e
 }
 
@@ -64,13 +60,13 @@ func ReportPosition(e *Error) *Error {
 	if e == nil {
 		return nil
 	}
-	return WithPosition(e, cmp.Or(e.wire.Pos, e.at))
+	return WithPosition(e, cmp.Or(e.Wire.Pos, e.at))
 }
 
 // Locate returns a copy of e with its Position, if it has one. The statement that has failed starts
 // at the byte offset start of query.
 func Locate(e *Error, query string, start int) *Error {
-	pos := e.wire.Pos
+	pos := e.Wire.Pos
 	if pos.Line == 0 {
 		return e
 	}
@@ -78,15 +74,15 @@ func Locate(e *Error, query string, start int) *Error {
 		start += strings.IndexByte(query[start:], '\n') + 1
 	}
 	located := *e
-	located.wire.Position = utf8.RuneCountInString(query[:start]) + pos.Col
+	located.Wire.Position = utf8.RuneCountInString(query[:start]) + pos.Col
 	return &located
 }
 
 // WireMessage returns the field Message of e. It does not repeat the field Position.
 func WireMessage(e *Error) string {
 	message := strings.TrimSuffix(e.What, ".")
-	if e.wire.Position > 0 {
+	if e.Wire.Position > 0 {
 		message = strings.TrimSuffix(message, positionSuffix(e.at))
 	}
-	return cmp.Or(e.wire.Message, message)
+	return cmp.Or(e.Wire.Message, message)
 }

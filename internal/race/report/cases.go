@@ -169,7 +169,7 @@ func (r *Result) JUnit() []byte {
 	return junit.XML("conclave race", all)
 }
 
-// The parts of the JSON report. Their keys are released.
+// The parts of the JSON report. Programs depend on their keys.
 type (
 	jsonFinding struct {
 		Kind       Kind     `json:"kind"`

@@ -192,7 +192,7 @@ func (db *DB) Connections() (list []live.Connection) {
 	for _, c := range db.conns {
 		own := live.Connection{Session: c.session.Name(), Query: fault.Abbreviate(c.query, 400)}
 		if c.host != nil {
-			own = live.Terminal(own.Session)
+			own = live.Connection{Session: own.Session, IsTerminal: true}
 		}
 		commands := live.Connection{Session: c.session.CommandSession()}
 		activeAt[own.Session] = c.activeAt
@@ -201,7 +201,8 @@ func (db *DB) Connections() (list []live.Connection) {
 		case commands.Session == "":
 			list = append(list, own)
 		case c.query == "": // it has sent no SQL
-			list = append(list, live.WithAlias(commands, own.Session))
+			commands.Alias = own.Session
+			list = append(list, commands)
 		default:
 			list = append(list, own, commands)
 		}

@@ -7,7 +7,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/sql/advisory"
-	"conclave/sql/exec"
 	"conclave/sql/parse"
 	"conclave/sql/schema"
 	"conclave/sql/sqlerr"
@@ -110,7 +109,7 @@ func (c *Conn) overtake(wait *engine.Wait) (hasPassed bool) {
 		return false
 	}
 	ahead := slices.DeleteFunc(slices.Clone(c.db.conns), func(o *Conn) bool {
-		if o.ticket == nil || !exec.ExecutorOf(&o.run).CanYield() {
+		if o.ticket == nil || !o.run.Executor.CanYield() {
 			return true
 		}
 		other, _ := o.ticket.Waits()
@@ -125,7 +124,7 @@ func (c *Conn) overtake(wait *engine.Wait) (hasPassed bool) {
 	}
 	for _, o := range ahead {
 		if o.ticket.InterruptWait() {
-			exec.ExecutorOf(&o.run).Yield()
+			o.run.Executor.Yield()
 			hasPassed = true
 		}
 	}

@@ -140,7 +140,7 @@ func (c *Conn) runJob(r *exec.Run) error {
 	}
 	router := conn.Router{SharesLockTimeout: exec.SharesLockTimeout(&r.Job)}
 	r.Start()
-	exec.ExecutorOf(r).AllowParent()
+	r.Executor.AllowParent()
 	for last := (*engine.Result)(nil); ; {
 		next, err := r.Next(last)
 		if err := c.checkUsable(); err != nil { // the mutex may have been released
@@ -168,7 +168,7 @@ func (c *Conn) runJob(r *exec.Run) error {
 		} else {
 			c.db.sequences.giveBackFor(op)
 			c.summary.hasData = c.summary.hasData || (operation.AccessesKeys(op.Kind) && op.Kind != engine.OpLock)
-			parent := exec.ExecutorOf(r).Parent()
+			parent := r.Executor.Parent()
 			last, abandoned = c.do(op, parent, true)
 			if parent != "" && abandoned == nil && last.Err != nil {
 				router.HasBegun = false // the run may start again

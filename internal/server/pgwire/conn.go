@@ -306,7 +306,7 @@ func (c *connection) sendReady() {
 }
 
 func (c *connection) sendError(severity string, err *sqlerr.Error) {
-	wire := sqlerr.WireOf(err)
+	wire := err.Wire
 	c.send(&pgproto3.ErrorResponse{
 		Severity: severity, SeverityUnlocalized: severity, Code: err.State,
 		Message: database.Sanitize(sqlerr.WireMessage(err)),
@@ -322,7 +322,7 @@ func (c *connection) sendError(severity string, err *sqlerr.Error) {
 // hintOf returns the advice of an error. For a feature that PostgreSQL has and the embedded cluster
 // lacks, it points to the proxy.
 func hintOf(err *sqlerr.Error) string {
-	hint := cmp.Or(sqlerr.WireOf(err).Hint, err.Fix)
+	hint := cmp.Or(err.Wire.Hint, err.Fix)
 	if !sqlerr.IsUnsupported(err) {
 		return hint
 	}

@@ -25,7 +25,7 @@ func (c *connection) endsWithBindOf(p *conn.Portal) bool {
 
 // withdrawBind removes the bindReplies of p if err is an error of planning its statement.
 func (c *connection) withdrawBind(p *conn.Portal, err *sqlerr.Error) {
-	wire := sqlerr.WireOf(err)
+	wire := err.Wire
 	isOfPlanning := wire.Routine != "" || wire.Position > 0
 	if isOfPlanning && c.endsWithBindOf(p) {
 		c.out = c.out[:c.lastBind.start]

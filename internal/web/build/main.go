@@ -35,10 +35,9 @@ import (
 	"strings"
 
 	"conclave/internal/release/notices"
-	_ "conclave/repl" // provides exercise.List
-	"conclave/repl/course/exercise"
 	"conclave/repl/course/lesson"
 	"conclave/repl/course/syllabus"
+	"conclave/repl/grade"
 	"conclave/scripts"
 )
 
@@ -182,7 +181,7 @@ func (s site) addIndex() {
 		courses = append(courses, map[string]any{"name": c.Name, "lessons": lessons})
 	}
 	s["site.json"], _ = json.Marshal(map[string]any{ // cannot fail on strings and numbers
-		"size": len(s[programFile]), "courses": courses, "exercises": exercise.List(),
+		"size": len(s[programFile]), "courses": courses, "exercises": grade.BuiltIn{}.List(),
 		"files": map[string]string{demoFile: string(s[demoFile])},
 	})
 	delete(s, demoFile)

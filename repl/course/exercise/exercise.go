@@ -28,13 +28,10 @@ type Entry struct {
 	Title  string `json:"title"`
 }
 
-// List returns the built-in exercises in order. Package grade sets it.
-var List = func() []Entry { return nil }
-
-// Table returns a line for each built-in exercise.
-func Table() string {
+// Table returns a line for each exercise.
+func Table(list []Entry) string {
 	var b strings.Builder
-	for _, e := range List() {
+	for _, e := range list {
 		fmt.Fprintf(&b, "%4d  %-10s  %s\n", e.Number, e.Name, e.Title)
 	}
 	return b.String()

@@ -17,6 +17,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/errcode"
+	"conclave/engine/tooling"
 	"conclave/explain/sequence"
 	"conclave/explain/txnname"
 	"conclave/explain/txntrace"
@@ -40,7 +41,7 @@ type Script struct {
 // Of returns its failures and draws what ran until then.
 func Of(s Script, config session.Config, txn uint64) (*diagram.Handout, []session.Failure, error) {
 	w := &recorder{only: txn, seen: map[string]bool{}}
-	config.Trace = scriptrun.WholeTrace
+	config.Trace = tooling.WholeTrace
 	runner, err := scriptrun.New(config,
 		scriptrun.Hooks{Collect: w.drawAll, Before: w.beforeStatement, Result: w.record})
 	if err != nil {

@@ -1,6 +1,6 @@
 // Package trait names the static properties of a statement: what it can change, when it may run,
 // and how BACK, SAVE and EXPLORE treat it. The constants are the bits of lang.Traits, which exports
-// them under their released names.
+// some of them under the names of its supported API.
 package trait
 
 // The traits. The session journal stores the low byte with each statement.

@@ -99,7 +99,7 @@ func ForArithmetic(a Assignment, old string, isAlone bool) Warning {
 	w := newf(codeNotEvaluated, "the value is the text %s: %s. %s",
 		kvtext.Clip(a.Value), e.advice(increment), LostUpdateExample)
 	if isAlone && (isCounter || old == "") {
-		return WithFix(w, Instead(increment))
+		return w.WithFix(Instead(increment))
 	}
 	return w
 }

@@ -21,7 +21,7 @@ func SkippedBacklog(b Backlog, withResume string) Warning {
 	}
 	w := newf("SKIPPED_BACKLOG", "%s skips %s under %s since its stored offset @%d; with RESUME it "+
 		"continues from there", b.Service, phrase.Count(b.NumChanges, "change"), b.Prefix, b.Offset)
-	return WithFix(w, Next("WHEN "+b.Service+" OFF", withResume))
+	return w.WithFix(Next("WHEN "+b.Service+" OFF", withResume))
 }
 
 const codeCollectedBacklog = "COLLECTED_BACKLOG"

@@ -51,7 +51,7 @@ func (t Trigger) OnePhase(placement string, remedy []string) Miss {
 		return m
 	}
 	m.Warning.Message += ". Repeat it after " + strings.Join(remedy, "; ")
-	m.Warning = WithFix(m.Warning, Next(remedy...))
+	m.Warning = m.Warning.WithFix(Next(remedy...))
 	return m
 }
 
@@ -62,7 +62,7 @@ func (t Trigger) NeedsThreePhases(isReplicated bool) Miss {
 	}
 	m := t.because("%s needs SET protocol three-phase", t.Point)
 	m.Setting = "SET protocol three-phase"
-	m.Warning = WithFix(m.Warning, Next(m.Setting))
+	m.Warning = m.Warning.WithFix(Next(m.Setting))
 	return m
 }
 

@@ -48,8 +48,8 @@ func (f *Fix) Line(current string) string {
 	return line
 }
 
-// WithFix returns w with a fix, which may be nil. It is no method, because that would be released.
-func WithFix(w Warning, fix *Fix) Warning {
+// WithFix returns w with a fix, which may be nil.
+func (w Warning) WithFix(fix *Fix) Warning {
 	w.pending = fix
 	return w
 }

@@ -208,12 +208,12 @@ func (list MissingWrites) Reminder(txn string) string {
 
 // Committed is for the COMMIT of a transaction that lacks the writes.
 func (list MissingWrites) Committed(txn string, fix *Fix) Warning {
-	return WithFix(newf(codeMissingWrite, "%s committed without %s.", txn, list.Describe()), fix)
+	return newf(codeMissingWrite, "%s committed without %s.", txn, list.Describe()).WithFix(fix)
 }
 
 // Prepared is for its PREPARE.
 func (list MissingWrites) Prepared(txn string, fix *Fix) Warning {
-	return WithFix(newf(codeMissingWrite, "%s is prepared without %s.", txn, list.Describe()), fix)
+	return newf(codeMissingWrite, "%s is prepared without %s.", txn, list.Describe()).WithFix(fix)
 }
 
 // Undecided is for a COMMIT or PREPARE whose outcome is unknown.

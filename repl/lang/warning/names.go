@@ -58,14 +58,18 @@ type Stray struct {
 
 // NamedAfterTxn is for T1: PUT, while T1 is open in another session.
 func (s Stray) NamedAfterTxn() Warning {
-	return WithFix(newf(codeOutsideTxn, "this session is not the transaction %s, which is open in session %s",
-		s.Txn, s.Holder), s.Fix)
+	return newf(codeOutsideTxn, "this session is not the transaction %s, which is open in session %s",
+		s.Txn, s.Holder).WithFix(
+		s.Fix)
+
 }
 
 // Misspelt is for the first statement of a session whose name resembles that of Holder.
 func (s Stray) Misspelt() Warning {
-	return WithFix(newf(codeOutsideTxn, "%s is not %s, but a new session: this ran outside %[2]s's transaction %s",
-		s.Session, s.Holder, s.Txn), s.Fix)
+	return newf(codeOutsideTxn, "%s is not %s, but a new session: this ran outside %[2]s's transaction %s",
+		s.Session, s.Holder, s.Txn).WithFix(
+		s.Fix)
+
 }
 
 // lettersAsDigits replaces the letters that look like a digit.

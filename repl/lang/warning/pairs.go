@@ -31,7 +31,7 @@ func forKeysFirst(args []string) Warning {
 	}
 	w := newf(codeWrongPairs, "%s has the value %s, because each key is followed by its value",
 		kvtext.Clip(args[0]), kvtext.Clip(args[1]))
-	return WithFix(w, Instead(meant))
+	return w.WithFix(Instead(meant))
 }
 
 func forRepeatedKey(args []string) Warning {

@@ -5,7 +5,7 @@ package warning
 func ExpiredSaga(name, timeout string) Warning {
 	w := newf("EXPIRED_SAGA", "nothing is resumed: the earlier steps of %s are undone, and the new "+
 		"saga has no deadline", name)
-	return WithFix(w, &Fix{Statements: []string{"SAGA CANCEL", "SAGA " + name + " TIMEOUT " + timeout}, IsForTxn: true})
+	return w.WithFix(&Fix{Statements: []string{"SAGA CANCEL", "SAGA " + name + " TIMEOUT " + timeout}, IsForTxn: true})
 }
 
 // CorrectedCancel is for a SAGA CANCEL of an expired saga whose saved result is CONFLICT.

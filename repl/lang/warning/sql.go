@@ -18,7 +18,7 @@ const (
 
 // ForHeader returns a warning if IMPORT has named the columns of the new table after a line that looks like data.
 func ForHeader(f *importer.File, table string) Warning {
-	header, looksLikeData := importer.DoubtfulHeader(f)
+	header, looksLikeData := f.DoubtfulHeader()
 	if !looksLikeData {
 		return Warning{}
 	}

@@ -38,8 +38,8 @@ func newf(code, format string, args ...any) Warning {
 }
 
 // Lines returns the lines with which a script reports w: one for the warning, and one for its fix if it has one.
-// They are not escaped. Lines is no method, because that would be released.
-func Lines(w Warning, file string, line int) []string {
+// They are not escaped.
+func (w Warning) Lines(file string, line int) []string {
 	lines := []string{fmt.Sprintf("%s:%d: warning: %s", file, line, w.Message)}
 	if w.Fix != "" {
 		lines = append(lines, fmt.Sprintf("%s:%d: fix: %s", file, line, w.Fix))

@@ -71,28 +71,13 @@ type Cluster interface {
 }
 
 // Connection is a session of a client's connection. A PostgreSQL client that sends both SQL and conclave's own
-// statements has two. Other modules can reach this type through repl.Screen, so functions, which they cannot
-// reach, give access to the remaining fields.
+// statements has two.
 type Connection struct {
 	Session string
 	// Query is its latest SQL statement. It is "" if the session itself knows its latest statement.
 	Query string
-
-	alias      string
-	isTerminal bool
+	// Alias is what the dashboard calls the session, or "" if it uses the session's name.
+	Alias string
+	// IsTerminal means that the client is `conclave connect`.
+	IsTerminal bool
 }
-
-// Terminal returns the connection of a `conclave connect`.
-func Terminal(session string) Connection { return Connection{Session: session, isTerminal: true} }
-
-// IsTerminal reports whether the client is `conclave connect`.
-func IsTerminal(c Connection) bool { return c.isTerminal }
-
-// WithAlias returns c with another name for the dashboard.
-func WithAlias(c Connection, alias string) Connection {
-	c.alias = alias
-	return c
-}
-
-// Alias returns what the dashboard calls the session, or "" if it uses the session's name.
-func Alias(c Connection) string { return c.alias }

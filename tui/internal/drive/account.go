@@ -7,7 +7,6 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/sequence"
 	"conclave/explain/txntrace"
-	"conclave/explain/why"
 	"conclave/repl/diagram"
 	"conclave/tui/internal/scene"
 )
@@ -62,7 +61,7 @@ func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool
 		isShown = t.clientWasTold(view.ReplyUnknown) && !isNarrated
 	case txntrace.Committed:
 		hasJustEnded := stepHasResults && b.hasEventInStep(txn) && !isInProgress
-		needsExplaining := t.HasAskedForVotes() || why.HasAnomaly(a)
+		needsExplaining := t.HasAskedForVotes() || a.HasAnomaly()
 		survivesFault := hasFault && (t.HasAskedForVotes() || !isNarrated)
 		isDue := needsExplaining && hasJustEnded && !isNarrated
 		isLeftToSaga := !isPrepared && b.driver.isOfUnsuccessfulSaga(txn)

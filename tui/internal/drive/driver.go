@@ -353,7 +353,7 @@ func (d *Driver) showNotes(r *session.Result) {
 		notes = slices.Concat(r.Told[1:], notes)
 	}
 	d.action.pauseNotice = ""
-	if !showsNotes && result.HasSubstitution(r) {
+	if !showsNotes && r.HasSubstitution() {
 		d.action.notice = result.SubstitutionNote
 	}
 	if len(notes) == 0 || !showsNotes || isScheduleAnalysis(r) {

@@ -124,7 +124,7 @@ func (b *sceneBuilder) account(txn uint64) *why.Account {
 		for i := range t.account.Steps {
 			t.account.Steps[i].Text = lang.Escape(t.account.Steps[i].Text)
 		}
-		if why.HasAnomaly(t.account) {
+		if t.account.HasAnomaly() {
 			t.anomalyKeys = keysOfAnomaly(t.Anomaly())
 		}
 	}

@@ -12,7 +12,6 @@ import (
 	"conclave/explain/txntrace"
 	"conclave/repl"
 	"conclave/repl/lang"
-	"conclave/repl/result"
 	"conclave/repl/session"
 	"conclave/tui/internal/focus"
 	"conclave/tui/internal/scene"
@@ -108,7 +107,7 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row scene.Resul
 		row.IsTrivial = false
 	}
 	// The row shows the statement that has run, and outlasts the notice that explains it.
-	if result.HasSubstitution(r) && r.Error == nil {
+	if r.HasSubstitution() && r.Error == nil {
 		row.Answer += ", in place of READ UNCOMMITTED"
 		row.IsTrivial = false
 	}

@@ -211,7 +211,7 @@ func (r *Runner) checkBacklogsLate() {
 			continue
 		}
 		if c.job != nil || c.Next() != nil {
-			w = warning.WithFix(w, nil) // that reaction overwrites the stored offset
+			w = w.WithFix(nil) // that reaction overwrites the stored offset
 		}
 		r.warnings = append(r.warnings, w)
 	}

@@ -53,7 +53,7 @@ func (in *Inspector) Raft(x *stmt.Call, st lang.Raft) *result.Error {
 		}
 		table := rafttable.Table{Raft: g, Now: now}
 		tables = append(tables, strings.TrimRight(table.Text(79), "\n"))
-		sentences = append(sentences, rafttable.Sentences(&table))
+		sentences = append(sentences, table.Sentences())
 	}
 	x.Draw(strings.Join(tables, "\n\n"), strings.Join(sentences, "\n\n"))
 	if tables == nil {

@@ -71,9 +71,6 @@ func (t Tooling) AddRollbackCause(txn uint64, cause string) {
 	t.sessions.rollbackCauses.add(txn, cause)
 }
 
-// DescribeAsCause words the error of a statement for AddRollbackCause.
-func DescribeAsCause(err *Error) string { return describeAsCause(err) }
-
 // SetWaiting shows the session as blocked in a statement or, if ticket is nil, as not blocked. The
 // caller takes the ticket's result.
 func (t Tooling) SetWaiting(name, statement string, ticket *engine.Ticket) {
