@@ -79,7 +79,7 @@ func (r *runner) readLine(reader *input.Prompt) (text string, following []string
 		return complete(reader.Held()+before, widest)
 	}
 	r.flushBeforePrompt()
-	line, err := r.tty.ReadInput(label)
+	line, err := r.tty.ReadLine(label)
 	// The user has read everything above the prompt, so the line's output starts a new page.
 	r.out.rows = 0
 	if line.Paste != r.paste.id {

@@ -217,7 +217,7 @@ func (c *Call) IsUnanswered() bool {
 	return c.isForward() && c.maybeCommitted && !c.mayHaveExpired
 }
 
-// Confirm tells such a call that the attempt has committed.
+// Confirm tells a call for which IsUnanswered holds that the attempt has committed.
 func (c *Call) Confirm() { c.isConfirmed = true }
 
 // TimeLeft returns the time until the deadline of a DO or SAGA END, and whether it has one.

@@ -13,7 +13,8 @@ import (
 )
 
 // This file turns the limits of a verdict of EXPLORE or COMPARE into warnings. Only the sessions know
-// one of them: that the user has configured the current cluster, on which the script does not run.
+// one of them: that the user has configured the current cluster, on which the script does not run. The
+// file also has what the two checkers ask a session to find the other limits.
 
 // PendingTimers returns the statements that AFTER has scheduled and not yet run, sorted by time.
 func (t Tooling) PendingTimers() []*Timed { return t.sessions.timers.Pending() }

@@ -41,7 +41,7 @@ type Config struct {
 	Sites lang.Sites
 
 	// Dir, if not "", is the folder that keeps the cluster; see engine.Options. Nodes, Splits and
-	// Replicas then default to the folder's. End or CloseDir closes it.
+	// Replicas then default to the folder's. Sessions.End closes it.
 	Dir string
 
 	Policy Policy

@@ -182,7 +182,7 @@ func (t Tooling) AdvisedCluster() string {
 	return ""
 }
 
-// ReportHint passes the PlacementHint of s, if there is one, to the handler of config, if there is one.
+// ReportHint passes the PlacementHint, if there is one, to config.Tooling.HandleHint, if that is set.
 func (t Tooling) ReportHint(config Config) {
 	if config.Tooling.HandleHint == nil {
 		return

@@ -195,7 +195,7 @@ func (c *client) warnOfRestart(r *Result) {
 	}
 }
 
-// ReportWarnings passes the warnings of r, a result of s, to the handler of config, if there is one. It leaves out
+// ReportWarnings passes the warnings of r to config.Tooling.HandleWarning, if that is set. It leaves out
 // those of the course's lessons, which the user cannot act on.
 func (t Tooling) ReportWarnings(config Config, r *Result) {
 	if config.Tooling.HandleWarning == nil || len(r.Warnings) == 0 || t.sessions.config.isOwnLesson(r.File) {

@@ -30,7 +30,7 @@ type backgroundQuery struct {
 	width widthQuery
 }
 
-// QueryBackground asks t for its background colour, and returns at once. If the terminal answers,
+// QueryBackground asks the terminal for its background colour, and returns at once. If the terminal answers,
 // report is called on a new goroutine. The caller must hold the terminal's Keys.
 func (t *Terminal) QueryBackground(report func(isLight bool)) {
 	if printsSequences(t.out) {

@@ -49,15 +49,8 @@ type editor struct {
 	atRowEnd bool   // the line fills its last row, so the cursor is on the next one
 }
 
-// ReadLine prints prompt and reads a line. On Ctrl-C it returns the text typed so far and
-// ErrInterrupted. It returns io.EOF on Ctrl-D at an empty line, or when the terminal is closed.
-func (t *Terminal) ReadLine(prompt string) (string, error) {
-	line, err := t.readLine(prompt)
-	return kvtext.TabsAsSpaces(line.Text), err
-}
-
-// inputLine is a line that the user has entered.
-type inputLine struct {
+// Input is a line that the user has entered.
+type Input struct {
 	Text  string // with the tabs that were pasted
 	Paste int    // the number of the bracketed paste to which the line belongs, or 0 if it was typed
 
@@ -66,13 +59,12 @@ type inputLine struct {
 	Following []string
 }
 
-// ReadInput is Terminal.ReadLine with all that is known of the line.
-func (t *Terminal) ReadInput(prompt string) (inputLine, error) { return t.readLine(prompt) }
-
 // IgnoreTypedAheadSuspend makes the next ReadLine ignore any Ctrl-Z that has been pressed already.
 func (t *Terminal) IgnoreTypedAheadSuspend() { t.editor.ignoresSuspend = true }
 
-func (t *Terminal) readLine(prompt string) (line inputLine, err error) {
+// ReadLine prints prompt and reads a line. On Ctrl-C it returns the text typed so far and
+// ErrInterrupted. It returns io.EOF on Ctrl-D at an empty line, or when the terminal is closed.
+func (t *Terminal) ReadLine(prompt string) (line Input, err error) {
 	e := &t.editor
 	defer t.Shows(e.refresh)()
 	if t.plain {

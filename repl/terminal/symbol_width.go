@@ -28,7 +28,7 @@ type widthQuery struct {
 	reportWide                 func()
 }
 
-// QuerySymbolWidth asks t whether it draws a symbol in one cell, and returns at once. If it does not,
+// QuerySymbolWidth asks the terminal whether it draws a symbol in one cell, and returns at once. If it does not,
 // reportWide is called on a new goroutine. The caller must hold the terminal's Keys, and the cursor's row
 // must be empty.
 func (t *Terminal) QuerySymbolWidth(reportWide func()) {
