@@ -226,10 +226,8 @@ type servedResults struct {
 
 // observeServer makes the list show the results of a server. The caller holds the server's lock.
 func (l *resultList) observeServer(server *live.Server) {
-	if source, hasResults := server.Cluster.(live.ResultSource); hasResults {
-		l.served = &servedResults{}
-		source.ObserveResults(l.served.add)
-	}
+	l.served = &servedResults{}
+	server.Cluster.ObserveResults(l.served.add)
 }
 
 // add is a live.Observer.

@@ -53,16 +53,14 @@ func isAdminStatement(st lang.Statement) bool { return killsTerminal(st) || isRe
 
 // runAdminLine runs a line that has a RESET or the KILL of a terminal.
 func (s *servedModel) runAdminLine(stmts []lang.Statement) tea.Cmd {
-	admin, isAdmin := s.server.Cluster.(live.Admin)
+	cluster := s.server.Cluster
 	hasOnlyKills := !slices.ContainsFunc(stmts, func(st lang.Statement) bool { return !killsTerminal(st) })
 	switch {
-	case !isAdmin:
-		s.dash.notice = "this server cannot run RESET, or end a terminal"
 	case hasOnlyKills:
-		return s.dash.submitEvenIfQueueFull(func(*drive.Driver) error { return noticeOf(killTerminals(admin, stmts)) })
+		return s.dash.submitEvenIfQueueFull(func(*drive.Driver) error { return noticeOf(killTerminals(cluster, stmts)) })
 	case len(stmts) == 1:
 		// A command runs outside Update, and so without the server's lock.
-		return func() tea.Msg { return resetDone{admin.Reset()} }
+		return func() tea.Msg { return resetDone{cluster.Reset()} }
 	default:
 		s.dash.notice = "nothing was run: type RESET, or the KILL of a terminal, on a line of its own"
 	}
@@ -70,10 +68,10 @@ func (s *servedModel) runAdminLine(stmts []lang.Statement) tea.Cmd {
 }
 
 // killTerminals runs statements that end terminals, up to the first error, and returns their results.
-func killTerminals(admin live.Admin, stmts []lang.Statement) string {
+func killTerminals(cluster live.Cluster, stmts []lang.Statement) string {
 	var results []string
 	for _, st := range stmts {
-		told, err := admin.KillTerminal(st.Node.(lang.KillClient).Session)
+		told, err := cluster.KillTerminal(st.Node.(lang.KillClient).Session)
 		if err != nil {
 			results = append(results, err.Error())
 			break

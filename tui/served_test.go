@@ -28,6 +28,11 @@ func (f *fakeServer) Lock() *session.Sessions  { return f.sess }
 func (f *fakeServer) Unlock()                  {}
 func (f *fakeServer) Traffic() *traffic.Report { return &f.report }
 
+func (f *fakeServer) ObserveResults(live.Observer) {}
+
+func (f *fakeServer) KillTerminal(string) (string, error) { return "", errors.ErrUnsupported }
+func (f *fakeServer) Reset() error                        { return errors.ErrUnsupported }
+
 func (f *fakeServer) Connections() []live.Connection {
 	return slices.Concat(f.terminals, []live.Connection{
 		{Session: "bob", Query: "UPDATE\n  t"}, {Session: "ann", Query: "SELECT 1"},

@@ -7,7 +7,6 @@ import (
 
 	"conclave/internal/server/console"
 	"conclave/repl"
-	"conclave/repl/session/live"
 	"conclave/repl/session/remote"
 	"conclave/util/testutil/silentproxy"
 )
@@ -41,7 +40,7 @@ func TestKillLetsCommitGoOn(t *testing.T) {
 	printed := s.terminal("bob").block("BEGIN; PUT k 1; COMMIT")
 	dashboard := console.Live(s.db)
 	dashboard.Lock()
-	told, err := dashboard.(live.Admin).KillTerminal("bob")
+	told, err := dashboard.KillTerminal("bob")
 	dashboard.Unlock()
 	checkMatch(t, "KILL", fmt.Sprint(told, err), "but the COMMIT of T2 goes on")
 	ann.run("ROLLBACK")

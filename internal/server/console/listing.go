@@ -16,7 +16,7 @@ import (
 
 // This file passes results to the dashboard's list of all results.
 
-// ObserveResults implements live.ResultSource.
+// ObserveResults implements live.Cluster.
 func (l *liveCluster) ObserveResults(observe live.Observer) { l.console.language.observe = observe }
 
 // list passes on a result of conclave's own language, which may be large.

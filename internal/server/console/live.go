@@ -14,7 +14,7 @@ import (
 // Live returns a database, whose language must be from New, as the dashboard uses it.
 func Live(db *database.DB) live.Cluster { return &liveCluster{db: db} }
 
-// liveCluster implements live.Cluster and live.Admin.
+// liveCluster implements live.Cluster.
 type liveCluster struct {
 	db      *database.DB
 	console *console // valid between Lock and Unlock

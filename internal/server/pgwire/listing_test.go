@@ -9,7 +9,6 @@ import (
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
 	"conclave/repl/session"
-	"conclave/repl/session/live"
 )
 
 // observeListing returns a function that returns the statements that a dashboard has got, one a line.
@@ -17,7 +16,7 @@ func observeListing(db *database.DB) func() string {
 	var listed []string
 	cluster := console.Live(db)
 	cluster.Lock()
-	cluster.(live.ResultSource).ObserveResults(func(_ *session.Sessions, r *session.Result, _ bool) {
+	cluster.ObserveResults(func(_ *session.Sessions, r *session.Result, _ bool) {
 		outcome := r.Outcome
 		if r.Error != nil {
 			outcome = r.Error.State

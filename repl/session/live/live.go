@@ -42,19 +42,11 @@ func Invite(s *Server) (lines []string) {
 	return lines
 }
 
-// Admin runs the statements that concern the server rather than its cluster. The Cluster of `conclave serve`
-// implements it too. Other modules can reach Cluster, which therefore gains no methods.
-type Admin interface {
-	// KillTerminal ends a terminal, and returns a sentence that says so. It needs the lock.
-	KillTerminal(name string) (told string, err error)
-	// Reset replaces the cluster. It must be called without the lock.
-	Reset() error
-}
-
 // Cluster is a cluster that connections use concurrently.
 type Cluster interface {
 	// Lock takes the mutex that the connections use, and returns the cluster's sessions. They are
-	// valid only until Unlock, because RESET replaces them. All other methods need the lock.
+	// valid only until Unlock, because RESET replaces them. The other methods need the lock,
+	// except Reset.
 	Lock() *session.Sessions
 	Unlock()
 	// Deliver passes a result to the connection whose session produced it, and reports whether
@@ -68,6 +60,12 @@ type Cluster interface {
 	Connections() []Connection
 	// Traffic returns the recent rates, latencies and hottest keys.
 	Traffic() *traffic.Report
+	// ObserveResults makes the server call observe with each final result, also after a RESET.
+	ObserveResults(observe Observer)
+	// KillTerminal ends a terminal, and returns a sentence that says so.
+	KillTerminal(name string) (told string, err error)
+	// Reset replaces the cluster. It must be called without the lock.
+	Reset() error
 }
 
 // Connection is a session of a client's connection. A PostgreSQL client that sends both SQL and conclave's own
@@ -81,3 +79,7 @@ type Connection struct {
 	// IsTerminal means that the client is `conclave connect`.
 	IsTerminal bool
 }
+
+// An Observer receives a result that sess has produced, while the server holds the lock. If mayKeep is set, the
+// result is small and does not change, so the observer may postpone its formatting.
+type Observer func(sess *session.Sessions, r *session.Result, mayKeep bool)
