@@ -33,25 +33,27 @@ var pure = []string{
 }
 
 // impure lists the packages with the engine's concurrency and its real files. They are exempt from
-// rule S2, so no other internal package may import them.
+// rule S2, so only they and package engine may import them.
 var impure = []string{
 	"engine/internal/mutex", "engine/internal/datadir", "engine/internal/vfs",
 	"engine/internal/vfs/memfs", "util/osfile/signals",
 }
 
 const (
-	// protocolPkg is linted like the engine's internal packages.
+	// internalPrefix begins the folder of each of the engine's internal packages.
+	internalPrefix = "engine/internal/"
+	// protocolPkg and the packages below it import nothing of the repository.
 	protocolPkg = "engine/protocol"
 	// benchmarkModule is a program that times the engine, and no part of it.
 	benchmarkModule = "engine/internal/peers"
 )
 
-// shared lists the packages outside engine that the engine may import.
+// shared lists the packages that the engine may import besides its internal ones. The layers above
+// import them too.
 var shared = []string{
-	protocolPkg, "internal/engineapi/autocommit", "engine/tooling",
-	"engine/crashpoint", "engine/operation", "engine/protocol/repair",
-	"engine/protocol/timestamp", "engine/protocol/keyspan", "util/osfile/asyncsync", "util/osfile/signals",
-	"util/text/excerpt",
+	"engine/blobs", "engine/crashpoint", "engine/cycles", "engine/operation", "engine/tooling", "engine/view",
+	protocolPkg, "engine/protocol/keyspan", "engine/protocol/repair", "engine/protocol/timestamp",
+	"util/osfile/asyncsync", "util/osfile/signals", "util/text/excerpt",
 }
 
 // tables lists the shared packages whose code runs within the state machines.
@@ -64,13 +66,26 @@ const (
 
 func TestLintEngine(t *testing.T) {
 	l := newLinter(repository)
-	for _, dir := range append(packagesUnder(t, repository, "engine"), tables...) {
+	for _, dir := range packagesUnder(t, repository, "engine") {
 		if dir != benchmarkModule {
 			l.check(dir)
 		}
 	}
 	for _, c := range l.violations {
 		t.Error(c)
+	}
+}
+
+// A rule would stop applying to a package that has moved, without any violation to show it.
+func TestListsNamePackages(t *testing.T) {
+	dirs := slices.Concat(shared, tables, impure, []string{benchmarkModule})
+	for _, name := range pure {
+		dirs = append(dirs, internalPrefix+name)
+	}
+	for _, dir := range dirs {
+		if len(newLinter(repository).sources(dir)) == 0 {
+			t.Errorf("%s is not a package", dir)
+		}
 	}
 }
 
@@ -110,6 +125,14 @@ func TestLintDetectsViolations(t *testing.T) {
 		"import of signals":  {pkg, "x.go", "import _ \"conclave/util/osfile/signals\"", "import of conclave/util/osfile/signals"},
 		"import by protocol": {protocolPkg, "x.go", "import _ \"conclave/engine/view\"", "import of conclave/engine/view"},
 		"clock in protocol":  {protocolPkg, "x.go", "import _ \"time\"", "import of time"},
+		"import by repair":   {protocolPkg + "/repair", "x.go", "import _ \"conclave/engine/view\"", "import of conclave/engine/view"},
+		"unlisted in engine": {pkg, "x.go", "import _ \"conclave/engine/errcode\"", "import of conclave/engine/errcode"},
+		"unlisted in util":   {pkg, "x.go", "import _ \"conclave/util/text/phrase\"", "import of conclave/util/text/phrase"},
+		"engine in shared":   {"engine/tooling", "x.go", "import _ \"conclave/engine\"", "import of conclave/engine"},
+		"impure in shared":   {"engine/operation", "x.go", "import _ \"conclave/engine/internal/vfs\"", "import of conclave/engine/internal/vfs"},
+		"node in shared":     {"engine/view", "x.go", "import _ \"conclave/engine/internal/node\"", "import of conclave/engine/internal/node"},
+		"clock in operation": {"engine/operation", "x.go", "import _ \"time\"", "import of time"},
+		"map in crashpoint":  {"engine/crashpoint", "x.go", "func f(m map[int]int) { for range m {} }", "range over a map"},
 		"no comment":         {pkg, "x.go", "", "no package comment"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -201,7 +224,7 @@ func (l *linter) checkFiles(dir string, sources map[string]string) {
 	files := l.parse(dir, sources)
 	info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}}
 	l.types(dir, files, info)
-	deterministic := (strings.HasPrefix(dir, "engine/internal/") && !slices.Contains(impure, dir)) || slices.Contains(tables, dir)
+	deterministic := (strings.HasPrefix(dir, internalPrefix) && !slices.Contains(impure, dir)) || slices.Contains(tables, dir)
 	for _, f := range files {
 		name := path.Base(l.fset.Position(f.Package).Filename)
 		l.checkLayering(dir, f)
@@ -263,23 +286,29 @@ func (l *linter) Import(importPath string) (*types.Package, error) {
 	return p, nil
 }
 
-// checkLayering enforces the import order main -> repl, tui -> session -> engine ->
-// engine/internal.
 func (l *linter) checkLayering(dir string, f *ast.File) {
-	pkg, internal := strings.CutPrefix(dir, "engine/internal/")
 	for _, spec := range f.Imports {
 		p := strings.Trim(spec.Path.Value, `"`)
-		first, rest, _ := strings.Cut(strings.TrimPrefix(p, module+"/"), "/")
-		own := strings.HasPrefix(p, module+"/")
-		switch {
-		case own && first != "engine" && !slices.Contains(shared, first+"/"+rest),
-			own && dir == protocolPkg,
-			internal && !slices.Contains(impure, dir) && slices.Contains(impure, first+"/"+rest),
-			own && internal && rest == "",
-			internal && slices.Contains(pure, pkg) && (rest == "internal/sim" || rest == "internal/node"):
+		if imported, isOwn := strings.CutPrefix(p, module+"/"); isOwn && !mayImport(dir, imported) {
 			l.report(spec.Pos(), "import of %s violates the layering", p)
 		}
 	}
+}
+
+// mayImport reports whether the engine's package in dir may import another one of the repository.
+func mayImport(dir, imported string) bool {
+	switch {
+	case dir == protocolPkg || strings.HasPrefix(dir, protocolPkg+"/"):
+		return false
+	case imported == "engine":
+		return dir == "engine/enginetest"
+	case slices.Contains(impure, imported):
+		return dir == "engine" || slices.Contains(impure, dir)
+	case imported == internalPrefix+"sim" || imported == internalPrefix+"node":
+		isPure := slices.Contains(pure, strings.TrimPrefix(dir, internalPrefix))
+		return !isPure && !slices.Contains(shared, dir)
+	}
+	return strings.HasPrefix(imported, internalPrefix) || slices.Contains(shared, imported)
 }
 
 func (l *linter) checkImports(dir, name string, f *ast.File) {
