@@ -26,8 +26,8 @@ func noFoldersError() error {
 	return view.Errorf(view.ErrUnavailable, "a browser cannot have a data folder or a backup.")
 }
 
-// open starts the cluster in o.Dir, or creates one there. isProvisional applies to a cluster that it
-// creates: see NewProvisional.
+// open starts the cluster in o.Dir, or creates one there. isProvisional applies to a cluster that
+// it creates: see NewProvisional.
 func open(o Options, fs vfs.System, isProvisional bool) (*Cluster, error) {
 	if !supportsFolders {
 		return nil, noFoldersError()
@@ -154,9 +154,9 @@ func (c *Cluster) backup(dir string, fs vfs.System) error {
 	return datadir.Backup(fs, dir, stateOf(c).shape, image)
 }
 
-// Recreate closes c and returns a new cluster in the same data folder, or in memory if c has
-// none. o.Dir is ignored. It returns ErrUnsupported, and leaves c running, if that could discard
-// stored data.
+// Recreate closes the cluster and returns a new one in the same data folder, or in memory if it has
+// none. o.Dir is ignored. It returns ErrUnsupported, and leaves the cluster running, if that could
+// discard stored data.
 func (t Tooling) Recreate(o Options) (*Cluster, error) {
 	c := t.cluster
 	o.Dir = ""

@@ -5,5 +5,5 @@ import (
 	"conclave/engine/enginetest"
 )
 
-// The white-box tests cannot import clustertest, because that imports package engine.
+// The white-box tests cannot import enginetest, because that imports package engine.
 func init() { engine.CheckEnd = enginetest.CheckEnd }

@@ -106,7 +106,7 @@ func (c *Cluster) Split(key, to string) error {
 	return fault.Split(schedOf(c), key, to)
 }
 
-// SubmitSplit is Split with a ticket, which is done when the right half is in its place.
+// SubmitSplit is Cluster.Split with a ticket, which is done when the right half is in its place.
 func (t Tooling) SubmitSplit(key, to string) *Ticket {
 	return submitAdmin(t.cluster, func(tk *client.Ticket) error {
 		if err := clienterr.CheckKey(key); err != nil {

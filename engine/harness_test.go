@@ -32,7 +32,7 @@ type harness struct {
 	world *node.World
 }
 
-// CheckEnd is clustertest.CheckEnd.
+// CheckEnd is enginetest.CheckEnd; see end_test.go.
 var CheckEnd func(testing.TB, *Cluster)
 
 // newHarness returns a new cluster, which CheckEnd checks at the end of the test.

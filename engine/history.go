@@ -221,7 +221,7 @@ type AnomalySearch struct {
 	UnevaluatedStatements []string
 }
 
-// Search is Cluster.Check, and also returns the limits of its search.
+// Search is [Cluster.Check], and also returns the limits of its search.
 func (t Tooling) Search(level Level) (search AnomalySearch) {
 	if checker := newChecker(t.cluster); checker != nil {
 		return searchOf(checker, checker.Anomalies(level))
@@ -240,7 +240,7 @@ func searchOf(checker *check.Checker, found []Anomaly) AnomalySearch {
 // index entry that points to it.
 func ReadKey(e check.Edge) string { return check.ReadKey(e) }
 
-// PrepareCheck divides Check in two. It copies the history, which is quick, and returns a function
+// PrepareCheck divides Search in two. It copies the history, which is quick, and returns a function
 // that checks the copy. That may be called once, from any goroutine, while the cluster runs on. It
 // holds filterLock whenever it uses a RowFilter. It polls cancelled, unless that is nil, and
 // finds nothing once it is true.
@@ -274,9 +274,7 @@ func (t Tooling) HistoryGrowth() (percent int64) {
 
 // CutHistory checks a held history, and drops the transactions that exceed its limits. spanning has
 // the IDs of the unfinished transactions that could still close a cycle through a dropped one.
-func (t Tooling) CutHistory(
-	level Level,
-) (search AnomalySearch, spanning []uint64) {
+func (t Tooling) CutHistory(level Level) (search AnomalySearch, spanning []uint64) {
 	mu := lock(t.cluster)
 	checker, firstKept := clientsOf(t.cluster).History.Cut()
 	mu.Unlock()
@@ -286,12 +284,11 @@ func (t Tooling) CutHistory(
 
 // MayHaveOtherAnomalies reports whether the check that returned the anomalies has stopped at its
 // budget for the dependencies of scans.
-func MayHaveOtherAnomalies(anomalies []Anomaly) bool {
-	return check.MayHaveOthers(anomalies)
-}
+func MayHaveOtherAnomalies(anomalies []Anomaly) bool { return check.MayHaveOthers(anomalies) }
 
-// CancelHistoryWhen makes Check and History poll cancelled, and return nil once that is true. The
-// caller must then not take nil for the absence of anomalies. A nil function ends the polling.
+// CancelHistoryWhen makes Cluster.Check and Cluster.History poll cancelled, and return nil once
+// that is true. The caller must then not take nil for the absence of anomalies. A nil function ends
+// the polling.
 func (t Tooling) CancelHistoryWhen(cancelled func() bool) {
 	defer lock(t.cluster).Unlock()
 	clientsOf(t.cluster).History.Cancelled = cancelled

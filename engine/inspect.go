@@ -86,8 +86,8 @@ func (c *Cluster) TraceOf(txn uint64) []TraceView {
 	return inspect.TraceOf(schedOf(c), txn, false)
 }
 
-// TraceSinceBegin is TraceOf without the work that preceded the transaction. Unlike an earlier
-// fault, that work is not drawn, and decoding it would take most of a frame's time.
+// TraceSinceBegin is Cluster.TraceOf without the work that preceded the transaction. Unlike an
+// earlier fault, that work is not drawn, and decoding it would take most of a frame's time.
 func (t Tooling) TraceSinceBegin(txn uint64) []TraceView {
 	defer lock(t.cluster).Unlock()
 	return inspect.TraceOf(schedOf(t.cluster), txn, true)
@@ -172,8 +172,8 @@ func (c *Cluster) NodeSummary(name string, limits SummaryLimits) (NodeSummary, e
 	return inspect.NodeSummary(schedOf(c), name, limits)
 }
 
-// ReplicaSummary is like NodeSummary, but also has the keys of the node's followers, and the last
-// LSN that a checkpoint has dropped from its log.
+// ReplicaSummary is like Cluster.NodeSummary, but also has the keys of the node's followers, and
+// the last LSN that a checkpoint has dropped from its log.
 func (t Tooling) ReplicaSummary(node string, l SummaryLimits) (NodeSummary, uint64) {
 	defer lock(t.cluster).Unlock()
 	return inspect.ReplicaSummary(schedOf(t.cluster), node, l)
@@ -193,9 +193,7 @@ func (t Tooling) KeysByName(node string, names []string) ([]KeyView, []LockView)
 
 // LongWriteSets returns, by LSN, all writes of each record whose payload lists only some. It reads
 // a node's log from firstLSN on.
-func (t Tooling) LongWriteSets(
-	node string, firstLSN uint64,
-) map[uint64]view.List[view.Write] {
+func (t Tooling) LongWriteSets(node string, firstLSN uint64) map[uint64]view.List[view.Write] {
 	defer lock(t.cluster).Unlock()
 	return inspect.LongWriteSets(schedOf(t.cluster), node, firstLSN)
 }

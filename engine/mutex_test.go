@@ -271,12 +271,20 @@ func TestMethodsTakeTheMutex(t *testing.T) {
 	// These need no state that changes, or refuse a zero argument before they look at any.
 	exempt := []string{
 		"Chooser", "Crowd", "Dir", "Explorer", "InitialSplits", "Interrupt", "NewMultiplexer", "Replicas",
-		"Backup", "BeginContext", "Recreate", "Split", "Update", "View",
+		"Backup", "BeginContext", "Split", "Update", "View",
+		"Tooling", "InitialNodes", "Recreate", "SiteKeys",
+		"CutHistory", // it panics, with the mutex locked, unless the history is held
 	}
-	for i := range reflect.TypeFor[*Cluster]().NumMethod() {
-		c, name := newHarness(t, Options{}).Cluster, reflect.TypeFor[*Cluster]().Method(i).Name
-		if !slices.Contains(exempt, name) && !takesMutex(c, reflect.ValueOf(c).Method(i)) {
-			t.Errorf("%s does not wait", name)
+	for _, receiverOf := range []func(*Cluster) any{
+		func(c *Cluster) any { return c },
+		func(c *Cluster) any { return c.Tooling() },
+	} {
+		typ := reflect.TypeOf(receiverOf(nil))
+		for i := range typ.NumMethod() {
+			c, name := newHarness(t, Options{}).Cluster, typ.Method(i).Name
+			if !slices.Contains(exempt, name) && !takesMutex(c, reflect.ValueOf(receiverOf(c)).Method(i)) {
+				t.Errorf("%v.%s does not wait", typ, name)
+			}
 		}
 	}
 	c := newHarness(t, Options{})

@@ -46,16 +46,16 @@ func (t Tooling) FirstAttempt(txn uint64) uint64 {
 	return uint64(clientsOf(t.cluster).FirstAttempt(base.TxnID(txn)))
 }
 
-// CheckCoordinator returns the error with which Begin would refuse a coordinator. node is "" for
-// any.
+// CheckCoordinator returns the error with which Cluster.Begin would refuse a coordinator. node is
+// "" for any.
 func (t Tooling) CheckCoordinator(node string) error {
 	defer lock(t.cluster).Unlock()
 	_, err := schedOf(t.cluster).CoordinatorNode(node)
 	return err
 }
 
-// TryBegin is like Begin for a client that reads no error message, and so need not pay for plans.
-// It returns nil in place of an error.
+// TryBegin is like Cluster.Begin for a client that reads no error message, and so need not pay for
+// plans. It returns nil in place of an error.
 func (t Tooling) TryBegin(o TxnOptions) *Txn {
 	return (*Txn)(stateOf(t.cluster).mu.TryBegin((*client.Options)(&o)).Handle())
 }

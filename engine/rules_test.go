@@ -23,7 +23,7 @@ import (
 //	Begin Node=n2                  begins the next transaction
 //	T1 put a 1                     submits an operation and settles; auto in place of T1 autocommits
 //	T1 result                      gives the present result of its latest operation
-//	KillAt n2 votes.in 1           calls a method of the cluster, its explorer or its hooks
+//	KillAt n2 votes.in 1           calls a method of the cluster, its Explorer or its Tooling
 //	T1 State, ticket Cancel        calls a method of a transaction, or of the latest ticket
 //	LockViews n1 : Key Txn         prints only the given fields of a result
 //	try Kill n9                    allows an error, and prints its kind

@@ -170,15 +170,15 @@ func (c *Cluster) FireAlarm() {
 	}
 }
 
-// AdvanceIfIdle is Advance if no event, timer or alarm is due within d, and Finished has nothing to
-// report. Otherwise it does nothing, and returns false.
+// AdvanceIfIdle is Cluster.Advance if no event, timer or alarm is due within d, and Finished has
+// nothing to report. Otherwise it does nothing, and returns false.
 func (t Tooling) AdvanceIfIdle(d time.Duration) bool {
 	c := t.cluster
 	defer lock(c).Unlock()
 	return !clientsOf(c).HasFinished() && schedOf(c).AdvanceIfIdle(base.Time(d))
 }
 
-// SettleAll is Settle without a ticket. It returns the virtual time that has passed.
+// SettleAll is Cluster.Settle without a ticket. It returns the virtual time that has passed.
 func (t Tooling) SettleAll() (elapsed int64) {
 	c := t.cluster
 	defer lockToRun(c).Unlock()

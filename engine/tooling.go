@@ -6,7 +6,8 @@ import (
 )
 
 // Tooling has the operations on a cluster that only conclave's own packages need. It is no part of
-// the supported API: its methods may change in any release. Each is in the file of its subject.
+// the supported API: its methods may change in any release. Each is in the file of its subject,
+// and package tooling has the types of their arguments and results.
 type Tooling struct{ cluster *Cluster }
 
 // Tooling returns the operations that are outside the supported API.
@@ -17,8 +18,8 @@ func (c *Cluster) Tooling() Tooling { return Tooling{c} }
 // are not of type reflect.Type; see "Compile time" in contributing.md.
 func Pointee() (owner, pointee any) { return participant.Pointee() }
 
-// Leftovers describes the state that has outlived its transaction. See [node.World.Leftovers] for
-// the moments at which there must be none.
+// Leftovers describes the state that has outlived its transaction. World.Leftovers, in package
+// node, lists the moments at which there must be none.
 func (t Tooling) Leftovers() []string {
 	defer lock(t.cluster).Unlock()
 	return worldOf(t.cluster).Leftovers()

@@ -18,8 +18,8 @@ import (
 //   - No state has outlived its transaction, in the oracle or on a node.
 //   - If a node has ever recovered, each range can be written and read, and CHECK finds that write.
 //
-// It checks nothing if a node cannot recover, because its disk is damaged or the cluster is closed. Any
-// other failure of a recovery fails the test.
+// It checks nothing if a node cannot recover, because its disk is damaged or the cluster is closed.
+// Any other failure of a recovery fails the test.
 //
 // The test harnesses call it at the end of every script. It finds the bugs that change no result of
 // the script itself, such as a snapshot that is never closed.
@@ -69,8 +69,8 @@ func repair(t testing.TB, c *engine.Cluster) bool {
 	return true
 }
 
-// isPermanentOutage reports whether the cluster is closed, or has lost a file of its folder. The engine
-// exports no error value for either.
+// isPermanentOutage reports whether the cluster is closed, or has lost a file of its folder. The
+// engine exports no error value for either.
 func isPermanentOutage(err error) bool {
 	isClosed := strings.Contains(err.Error(), "the cluster is closed")
 	hasLostFile := strings.Contains(err.Error(), "deleted or replaced the file")
@@ -138,7 +138,8 @@ func write(c *engine.Cluster, key string) (id uint64, err error) {
 		return 0, err
 	}
 	_, err = tx.Commit()
-	if errors.Is(err, engine.ErrInvariant) { // it has committed, and the script had violated the invariant
+	// After ErrInvariant the transaction has committed: the script had violated the invariant.
+	if errors.Is(err, engine.ErrInvariant) {
 		err = nil
 	}
 	return tx.ID(), err

@@ -1,6 +1,10 @@
-// Package enginetest supports black-box tests of the engine. It activates mutants, which are
-// deliberate bugs that the checkers must find, and has helpers for steps that must succeed. Only
-// test files may import it; a test in package engine enforces that.
+// Package enginetest supports the tests that use a cluster, in any package. Only test files may
+// import it, which .ci/enginelint enforces.
+//
+//   - [Cluster], [Begin], [Store] and the other helpers in kit.go run steps that must succeed.
+//   - [CheckEnd] checks the state in which a test leaves its cluster.
+//   - [Activate] activates a mutant, which is a deliberate bug that the checkers must find.
+//   - [Poison] and [WithoutFastPath] turn off optimizations, which must not change any result.
 //
 // A test that activates mutants has Mutant in its name and starts with NeedMutants. The step
 // "mutants" of .ci/run builds the engine with mutants and runs all such tests. To run them for one
@@ -15,6 +19,7 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/mutant"
+	"conclave/engine/internal/node"
 )
 
 // Mutant is the number of a mutant.
@@ -35,6 +40,16 @@ func Activate(m Mutant) (restore func()) { return mutant.Activate(m) }
 func Poison() (restore func()) {
 	base.Poison = true
 	return func() { base.Poison = false }
+}
+
+// WithoutFastPath calls fn, and disables the engine's fast path in the clusters that are created
+// meanwhile. They buffer the effects (sends, log appends, timers) of each step instead of applying
+// them at once, as they do when a crash point or a breakpoint is set, and must produce the same
+// results. No other test may create a cluster while fn runs.
+func WithoutFastPath(fn func()) {
+	node.DefaultTuning.DisableFastPath = true
+	defer func() { node.DefaultTuning.DisableFastPath = false }()
+	fn()
 }
 
 // mutantTests matches the names of the tests that the step "mutants" of .ci/run runs.

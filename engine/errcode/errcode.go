@@ -1,5 +1,6 @@
-// Package errcode has the error codes that scripts compare, and finds the code of an error of the
-// engine. HELP ERRORS describes each code.
+// Package errcode has the error codes that scripts compare. [Of] finds the code of an error of the
+// engine, and [IsTransient] tells the codes that concurrency or a fault causes from the others.
+// HELP ERRORS describes each code.
 package errcode
 
 import (
@@ -8,7 +9,7 @@ import (
 	"conclave/engine/view"
 )
 
-// The codes are released, and cannot change.
+// Scripts and programs compare these codes, so they cannot change.
 const (
 	Syntax            = "SYNTAX"
 	Limit             = "LIMIT"
@@ -92,4 +93,15 @@ func Of(err error) string {
 		}
 	}
 	return IO
+}
+
+// IsTransient reports whether concurrency or a fault causes the errors with this code, and
+// not the statement or its data. EXPLORE and COMPARE are meant to provoke such errors, while the
+// others point to a mistake in the script.
+func IsTransient(code string) bool {
+	switch code {
+	case Conflict, Deadlock, Locked, Unavailable, OutcomeUnknown, TxnAborted:
+		return true
+	}
+	return false
 }

@@ -8,6 +8,9 @@
 //	read-modify-write   yes    yes     CPUT, INCR
 //	any other           no     no      LOCK, SAVEPOINT, COMMIT
 //
+// table.go has the rows, and trace.go reads an operation and its result back from the trace.
+// autocommit.go has the retry policy of an operation that runs in its own transaction.
+//
 // "Adding an operation" in docs/internals/contributing.md has the steps for a new one.
 package operation
 

@@ -3,8 +3,8 @@ package tooling
 import "iter"
 
 // The filter of a locking SQL statement sees one row at a time. If the statement has a join or a
-// subquery, Matters can only say that a version may change the result. An Evaluator decides that from the
-// other rows, which the checker takes from the history.
+// subquery, Matters can only say that a version may change the result. An Evaluator decides that
+// from the other rows, which the checker takes from the history.
 
 // EvaluatingFilter is a further method that an engine.RowFilter may have.
 type EvaluatingFilter interface {
@@ -43,11 +43,11 @@ const (
 	HasEffect
 )
 
-// Rows is what a statement would have read with another version of one key: its snapshot, the writes that
-// belong to that version, and the earlier writes of its own transaction.
+// Rows is what a statement would have read with another version of one key: its snapshot, the
+// writes that belong to that version, and the earlier writes of its own transaction.
 type Rows interface {
-	// Read returns the keys of a span that have a value, and at most limit of them unless that is 0. It
-	// returns false if the history lacks a value, or if the budget is spent.
+	// Read returns the keys of a span that have a value, and at most limit of them unless that is 0.
+	// It returns false if the history lacks a value, or if the budget is spent.
 	Read(span Span, limit int) (pairs []Pair, isKnown bool)
 	// Spend charges some rows of work to the budget, and reports whether that allows them.
 	Spend(rows int) bool

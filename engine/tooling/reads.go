@@ -1,8 +1,9 @@
 package tooling
 
-// PartialRead is the engine.RowFilter of reads whose statement may stop before it has used all their
-// keys, as at a LIMIT. The statement sets Unused when it stops, which is after the history has recorded
-// the reads. Only CHECK and SAVE HISTORY look at Unused: locks and validation cover the whole reads.
+// PartialRead is the engine.RowFilter of reads whose statement may stop before it has used all
+// their keys, as at a LIMIT. The statement sets Unused when it stops, which is after the history
+// has recorded the reads. Only CHECK and SAVE HISTORY look at Unused: locks and validation cover
+// the whole reads.
 type PartialRead struct {
 	// Filter is the engine.RowFilter of the keys that are used. It may be nil.
 	Filter interface {
@@ -20,8 +21,8 @@ func (p *PartialRead) Matters(key string, read, other *string) bool {
 	return p.Filter == nil || p.Filter.Matters(key, read, other)
 }
 
-// IndexFilter is a further method that an engine.RowFilter has if its read may go through a secondary
-// index. CHECK then judges an entry by the versions of its row.
+// IndexFilter is a further method that an engine.RowFilter has if its read may go through a
+// secondary index. CHECK then judges an entry by the versions of its row.
 type IndexFilter interface {
 	// RowOf returns the key that holds the whole row to which an index entry points. It returns false
 	// for any other key.

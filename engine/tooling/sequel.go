@@ -5,6 +5,8 @@ type Sequel uint8
 
 // The sequels of a script.
 const (
-	ScriptFollows Sequel = iota // more statements, which may expect an open error, or else the end of the run
-	UserFollows                 // the prompt or the dashboard
+	// ScriptFollows means more statements, which may expect an open error, or the end of the run.
+	ScriptFollows Sequel = iota
+	// UserFollows means the prompt or the dashboard.
+	UserFollows
 )

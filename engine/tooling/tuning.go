@@ -20,7 +20,7 @@ type Server interface {
 	IsClientInterrupted() bool
 }
 
-// WholeTrace is the limit of a trace that is to keep the events of a whole script. Such a trace drops
-// repeated rounds long before it is full, so its size does not depend on the length of a wait. The
-// number is odd to keep it apart from the limits that users choose.
+// WholeTrace is the limit of a trace that is to keep the events of a whole script. Such a trace
+// drops repeated rounds long before it is full, so its size does not depend on the length of a
+// wait. The number is odd to keep it apart from the limits that users choose.
 const WholeTrace = 1<<20 + 1

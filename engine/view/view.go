@@ -1,6 +1,7 @@
 package view
 
 import (
+	"slices"
 	"time"
 
 	"conclave/engine/internal/base"
@@ -98,6 +99,13 @@ type Range struct {
 	From, To string
 	Node     string
 	Epoch    uint64
+}
+
+// RangeOf returns the range that contains key. ranges are all ranges of a cluster, in key order.
+func RangeOf(ranges []Range, key string) Range {
+	return ranges[slices.IndexFunc(ranges, func(r Range) bool {
+		return r.To == "" || key < r.To
+	})]
 }
 
 // Stat is a row of STATS.

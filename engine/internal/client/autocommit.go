@@ -28,7 +28,7 @@ type autoStatement struct {
 }
 
 // SubmitAuto starts op in its own transaction (autocommit). After a conflict or a deadlock the
-// statement is retried, up to autocommit.MaxAttempts attempts in all. SubmitAuto runs no events.
+// statement is retried, up to operation.MaxAutocommitAttempts in all. SubmitAuto runs no events.
 func (c *Clients) SubmitAuto(o Options, op *view.Op) *Ticket {
 	a := c.freeAuto
 	c.freeAuto = nil
@@ -165,7 +165,7 @@ func (c *Clients) handleAutocommitReply(t *Txn, tk *Ticket, reply *txn.Reply) {
 	tk.markDone()
 }
 
-// isRetryable is autocommit.IsRetryable for a failure that has not been made into an error yet.
+// isRetryable is operation.IsRetryable for a failure that has not been made into an error yet.
 func isRetryable(code msg.Code) bool {
 	kind := clienterr.KindOf(code)
 	return kind == view.ErrConflict && code != msg.VotedNo || kind == view.ErrDeadlock

@@ -107,7 +107,7 @@ func (t *Txn) Submit(op *view.Op) *Ticket {
 
 // SubmitAndSettle is Submit followed by the events that are due. If the operation ends, it returns
 // the result, which is valid until the next call, and otherwise the ticket. It is for the
-// server, so it also turns on txn.Options.ReadsWithLock. parent is described at the hook Do.
+// server, so it also turns on txn.Options.ReadsWithLock. parent is described at engine.Txn.Do.
 func (t *Txn) SubmitAndSettle(op *view.Op, parent string) (*view.Result, *Ticket) {
 	c := t.clients
 	t.needsMutex = true

@@ -21,8 +21,8 @@ import (
 //	a retired, aborted writer    none of its writes was installed (package codec defines retired)
 //
 // That leaves the dependency cycles. The reads of an aborted transaction are on none. Other reads
-// are left out only with tooling.Reductions.ForgetReads: below SERIALIZABLE, timestamps that pass the
-// checks above order all dependencies, so that no forbidden cycle exists.
+// are left out only with tooling.Reductions.ForgetReads: below SERIALIZABLE, timestamps that pass
+// the checks above order all dependencies, so that no forbidden cycle exists.
 //
 // The history must have passed CHECK when something is first left out, even if the fingerprint is
 // then that of a known state. Fingerprinter.Omitted tells the model checker when that is.

@@ -57,7 +57,8 @@ func (k Kind) Summary() string {
 	return k.Common + ": " + k.Definition
 }
 
-// SummaryAfter returns the summary that follows a Label. It omits the common name if the label has a textbook name.
+// SummaryAfter returns the summary that follows a Label. It omits the common name if the label has
+// a textbook name.
 func (k Kind) SummaryAfter(textbook string) string {
 	if textbook != "" {
 		return k.Definition
@@ -65,12 +66,14 @@ func (k Kind) SummaryAfter(textbook string) string {
 	return k.Summary()
 }
 
-// isOfOneTxn reports whether an anomaly is the failure of one commit. Its textbook name includes its name.
+// isOfOneTxn reports whether an anomaly is the failure of one commit. Its textbook name includes
+// its name.
 func isOfOneTxn(name string) bool {
 	return name == "atomicity" || name == "durability" || name == "heuristic"
 }
 
-// Label returns the name of an anomaly after its textbook name, if it has one: "stale read (G-single)".
+// Label returns the name of an anomaly after its textbook name, if it has one: "stale read
+// (G-single)".
 func Label(name, textbook string) string {
 	if textbook == "" || isOfOneTxn(name) {
 		return cmp.Or(textbook, name)
@@ -78,8 +81,8 @@ func Label(name, textbook string) string {
 	return textbook + " (" + name + ")"
 }
 
-// CausesFirst returns anomalies in the order in which a person should read them. A partial commit or a
-// lost write comes before the cycles, because its readers form cycles too.
+// CausesFirst returns anomalies in the order in which a person should read them. A partial commit
+// or a lost write comes before the cycles, because its readers form cycles too.
 func CausesFirst[A any](found []A, nameOf func(A) string) []A {
 	var causes, cycles []A
 	for _, a := range found {

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// Diagnosis is the part of an error that is true only while the faults last. It follows the symptom,
-// which is what the client saw.
+// Diagnosis is the part of an error that is true only while the faults last. It follows the
+// symptom, which is what the client saw.
 type Diagnosis struct {
 	Need Need
 	Plan Plan
@@ -68,7 +68,8 @@ type Carrier interface {
 	embedder
 }
 
-// Attach gives an error its diagnosis. It returns the Text, which the caller must append to the message.
+// Attach gives an error its diagnosis. It returns the Text, which the caller must append to the
+// message.
 func Attach(err Carrier, d Diagnosis) (text string) {
 	text = d.Text()
 	err.attachment().attached = &attached{d, text}
@@ -81,8 +82,8 @@ func Inherit(err Carrier, cause error) (text string) {
 	return TextOf(err)
 }
 
-// InheritForRetry is like Inherit for work that is safe to repeat even if the cause has committed, such as a
-// step of a saga, whose record shows whether it is done.
+// InheritForRetry is like Inherit for work that is safe to repeat even if the cause has committed,
+// such as a step of a saga, whose record shows whether it is done.
 func InheritForRetry(err Carrier, cause error) (text string) {
 	d := Of(cause)
 	if d.Effect != MayHaveCommitted {

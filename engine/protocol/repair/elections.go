@@ -74,8 +74,8 @@ func joinWithAnd(names []string) string {
 	return strings.Join(names[:last], ", ") + " and " + names[last]
 }
 
-// clockRepairs returns the statements that correct the clocks. They precede the other repairs, which
-// start timers.
+// clockRepairs returns the statements that correct the clocks. They precede the other repairs,
+// which start timers.
 func (p Plan) clockRepairs() (statements []string) {
 	for _, node := range p.Nodes(FastClock, SlowClock) {
 		statements = append(statements, "CLOCK "+node+" RATE 100%")
@@ -83,8 +83,8 @@ func (p Plan) clockRepairs() (statements []string) {
 	return statements
 }
 
-// waitForElection returns the statement that lets the timers of a LateElection expire, if one is needed.
-// CLOCK does not change a timer that is running.
+// waitForElection returns the statement that lets the timers of a LateElection expire, if one is
+// needed. CLOCK does not change a timer that is running.
 func (p Plan) waitForElection() []string {
 	if wait := p.longest(LateElection); wait > 0 {
 		return []string{"ADVANCE " + wait.String()}
@@ -92,8 +92,8 @@ func (p Plan) waitForElection() []string {
 	return nil
 }
 
-// LongerElection returns a statement that can replace all the repairs of the plan, by making the election
-// timeout long enough for the clocks and the links. It returns "" if there is none.
+// LongerElection returns a statement that can replace all the repairs of the plan, by making the
+// election timeout long enough for the clocks and the links. It returns "" if there is none.
 func (p Plan) LongerElection() string {
 	remains := func(o Obstacle) bool {
 		switch o.Kind {

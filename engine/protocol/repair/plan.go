@@ -40,8 +40,8 @@ type Obstacle struct {
 	Peer string
 	// Range is the range that Node has lost, or that lacks a leader.
 	Range string
-	// Nanoseconds is the election timeout that would end EndlessElections, or the time that a LateElection
-	// still takes. It is 0 if there is none to suggest.
+	// Nanoseconds is the election timeout that would end EndlessElections, or the time that a
+	// LateElection still takes. It is 0 if there is none to suggest.
 	Nanoseconds int64
 	// LSN is the first corrupt record of the log, or 0 if that is not known.
 	LSN uint64
@@ -88,8 +88,8 @@ type Plan []Obstacle
 
 // Informant is a source from which a participant in doubt can learn the outcome.
 type Informant struct {
-	// Node is the node that would report the outcome. It is "" if the source is the anchor range, or takes
-	// several nodes.
+	// Node is the node that would report the outcome. It is "" if the source is the anchor range, or
+	// takes several nodes.
 	Node string
 	// Plan is what keeps the participant from that source.
 	Plan Plan
@@ -119,7 +119,8 @@ func (p Plan) IsOnlyRecovery() bool {
 	return len(p) > 0 && !slices.ContainsFunc(p, func(o Obstacle) bool { return o.Kind != Down })
 }
 
-// Nodes returns the nodes that have an obstacle of one of some kinds, in the order of their numbers.
+// Nodes returns the nodes that have an obstacle of one of some kinds, in the order of their
+// numbers.
 func (p Plan) Nodes(kinds ...Kind) (nodes []string) {
 	for _, o := range p {
 		if slices.Contains(kinds, o.Kind) {
@@ -130,8 +131,8 @@ func (p Plan) Nodes(kinds ...Kind) (nodes []string) {
 	return nodes
 }
 
-// Statements returns the repairs. RECOVER follows DISK and HEAL, because a node that restarts syncs its
-// log, and then asks the others about its transactions.
+// Statements returns the repairs. RECOVER follows DISK and HEAL, because a node that restarts syncs
+// its log, and then asks the others about its transactions.
 func (p Plan) Statements() (statements []string) {
 	statements = p.clockRepairs()
 	for _, o := range p {
@@ -184,8 +185,8 @@ func describeDown(nodes []string) string {
 	return joinWithAnd(nodes) + " are down."
 }
 
-// Instruction says what to do before a retry, or that nothing helps. alternative is another way out,
-// such as "begin on another node", or "". The result is "" for an empty plan.
+// Instruction says what to do before a retry, or that nothing helps. alternative is another way
+// out, such as "begin on another node", or "". The result is "" for an empty plan.
 func (p Plan) Instruction(alternative string) string {
 	switch {
 	case len(p) == 0:

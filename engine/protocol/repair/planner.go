@@ -5,8 +5,8 @@
 //	Cluster  r2 is on n2, which is down and partitioned from n1
 //	Plan     n2 is down. A partition separates n1 from n2. Run HEAL; RECOVER n2 first.
 //
-// A plan has only the faults on the path of the work, and is true only at the moment when it is made.
-// Its cost does not depend on the number of other ranges, or on the size of any log.
+// A plan has only the faults on the path of the work, and is true only at the moment when it is
+// made. Its cost does not depend on the number of other ranges, or on the size of any log.
 package repair
 
 import (
@@ -27,8 +27,8 @@ type Need struct {
 	// Oracle and Directory are the nodes of the placed services that the work uses.
 	Oracle, Directory string
 
-	// IsTxn means that the work is a transaction. The engine then fills in Oracle and Directory for each
-	// plan, because the services can move.
+	// IsTxn means that the work is a transaction. The engine then fills in Oracle and Directory for
+	// each plan, because the services can move.
 	IsTxn bool
 	// Writes means that the leaders of the Ranges must have disk space.
 	Writes bool
@@ -114,7 +114,8 @@ func PlanFor(c Cluster, need Need) Plan {
 	return p.plan
 }
 
-// PlanForAny returns the plan after which one of some nodes is up. If none can be, a new node will do.
+// PlanForAny returns the plan after which one of some nodes is up. If none can be, a new node will
+// do.
 func PlanForAny(c Cluster, nodes []string) Plan {
 	p := planner{cluster: c}
 	_, best := p.cheapest(nodes, func(node string) Plan { return p.atNode(node, reads) })
@@ -148,13 +149,15 @@ func (p *planner) addSender(node string, use diskUse) {
 	}
 }
 
-// addService adds the obstacles to a placed service. Unlike a range, a service can leave a node that
-// will never restart.
+// addService adds the obstacles to a placed service. Unlike a range, a service can leave a node
+// that will never restart.
 func (p *planner) addService(service, node string) {
 	if node == "" {
 		return
 	}
-	toReach := func(node string) Plan { return append(p.atNode(node, reads), p.onLinks(node, p.senders...)...) }
+	toReach := func(node string) Plan {
+		return append(p.atNode(node, reads), p.onLinks(node, p.senders...)...)
+	}
 	obstacles := toReach(node)
 	if obstacles.IsImpossible() {
 		other, atOther := p.cheapest(p.cluster.ActiveNodes(), toReach)
@@ -190,7 +193,9 @@ func (p *planner) addRange(name string, isWritten bool) {
 	if len(r.Voters) > 1 && slices.Contains(r.Voters, r.Leader) {
 		candidates = append([]string{r.Leader}, r.Voters...)
 	}
-	_, best := p.cheapest(candidates, func(leader string) Plan { return p.toLead(leader, use, r.Voters) })
+	_, best := p.cheapest(candidates, func(leader string) Plan {
+		return p.toLead(leader, use, r.Voters)
+	})
 	p.add(best)
 }
 
@@ -268,7 +273,9 @@ func (p *planner) onLinks(node string, others ...string) Plan {
 }
 
 // cheapest returns the first of the nodes whose obstacles cost least, and those obstacles.
-func (p *planner) cheapest(nodes []string, obstaclesOf func(node string) Plan) (chosen string, best Plan) {
+func (p *planner) cheapest(
+	nodes []string, obstaclesOf func(node string) Plan,
+) (chosen string, best Plan) {
 	lowest := math.MaxInt
 	for _, node := range nodes {
 		obstacles := obstaclesOf(node)
