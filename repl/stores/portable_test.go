@@ -48,7 +48,7 @@ func TestPortableStatementsAreSupported(t *testing.T) {
 	}
 }
 
-const howToPort = "Implement it in repl/stores/remote (a read-modify-write in modify.go), or remove Portable from its row."
+const howToPort = "Implement it in repl/stores/remote, or remove Portable from its row."
 
 func errorCode(r session.Result) string {
 	if r.Error == nil {

@@ -1,60 +1,59 @@
 package remote
 
 import (
+	"context"
 	"strconv"
 
 	"conclave-stores/driver"
 	"conclave/engine"
+	"conclave/engine/operation"
 	"conclave/repl/lang"
 	"conclave/util/text/phrase"
 )
 
-// modifier returns the value that a read-modify-write stores, or nil to delete the key. r has the
-// value that was read, which the client receives unless the modifier replaces it.
-type modifier func(op *engine.Op, r *engine.Result) (*string, error)
-
-// modifiers has the read-modify-write operations. This module cannot import conclave's internal
-// table of operations, so a test compares the results with those of the built-in engine.
-var modifiers = map[engine.OpKind]modifier{
-	engine.OpCPut: compareAndSwap,
-	engine.OpIncr: increment,
+// modify runs a read-modify-write. The engine's table of operations computes the new value.
+func (t *txn) modify(ctx context.Context, tk *ticket, r *engine.Result) error {
+	op := &tk.op
+	snapshot, err := t.read(ctx, tk, r)
+	if err != nil {
+		return err
+	}
+	old := operation.Value{Data: r.Value, Exists: r.Found}
+	value, failure := operation.Apply(op, old)
+	if failure != operation.OK {
+		return failureError(op, old, failure)
+	}
+	if operation.Of(op.Kind).Returns == operation.NewValue {
+		r.Value, r.Found = value.Data, value.Exists
+	}
+	w := driver.Write{Key: op.Key, After: snapshot, LockTimeout: tk.lockTimeout}
+	if value.Exists {
+		w.Value = &value.Data
+	}
+	return t.write(ctx, w)
 }
 
-func compareAndSwap(op *engine.Op, r *engine.Result) (*string, error) {
-	var current *string
-	if r.Found {
-		current = &r.Value
+// failureError returns the error of an operation that has rejected the value old.
+func failureError(op *engine.Op, old operation.Value, failure operation.Failure) error {
+	switch failure {
+	case operation.ConditionFailed:
+		return driver.Errorf(engine.ErrConditionFailed, "%s is %s, not %s.", op.Key,
+			formatValue(old), formatValue(operation.FieldOld.In(op)))
+	case operation.NotInteger:
+		if n, err := strconv.ParseInt(old.Data, 10, 64); err == nil {
+			return driver.Errorf(engine.ErrNotInteger, "%s is %d: adding %d overflows 64 bits.",
+				op.Key, n, op.By)
+		}
+		return driver.Errorf(engine.ErrNotInteger, "%s is %s, which is not a 64-bit integer.",
+			op.Key, formatValue(old))
 	}
-	if r.Found != (op.Old != nil) || (r.Found && r.Value != *op.Old) {
-		return nil, driver.Errorf(engine.ErrConditionFailed, "%s is %s, not %s.", op.Key,
-			formatValue(current), formatValue(op.Old))
-	}
-	r.Value, r.Found = "", false
-	if op.New != nil {
-		r.Value, r.Found = *op.New, true
-	}
-	return op.New, nil
+	return driver.Errorf(engine.ErrLimit, "the new value of %s would be longer than %d bytes.",
+		op.Key, operation.MaxValue)
 }
 
-func increment(op *engine.Op, r *engine.Result) (*string, error) {
-	n, err := strconv.ParseInt(r.Value, 10, 64)
-	if r.Found && err != nil {
-		return nil, driver.Errorf(engine.ErrNotInteger, "%s is %s, which is not a 64-bit integer.",
-			op.Key, formatValue(&r.Value))
-	}
-	// The sum has overflowed if it moved in the direction opposite to the sign of the increment.
-	if (n+op.By > n) != (op.By > 0) {
-		return nil, driver.Errorf(engine.ErrNotInteger, "%s is %d: adding %d overflows 64 bits.",
-			op.Key, n, op.By)
-	}
-	sum := strconv.FormatInt(n+op.By, 10)
-	r.Value, r.Found = sum, true
-	return &sum, nil
-}
-
-func formatValue(value *string) string {
-	if value == nil {
+func formatValue(value operation.Value) string {
+	if !value.Exists {
 		return "NIL"
 	}
-	return phrase.Cut(lang.Quote(*value), 40)
+	return phrase.Cut(lang.Quote(value.Data), 40)
 }

@@ -6,6 +6,7 @@ import (
 
 	"conclave-stores/driver"
 	"conclave/engine"
+	"conclave/engine/operation"
 	"conclave/repl/session"
 )
 
@@ -30,19 +31,10 @@ func (t *txn) run(ctx context.Context, tk *ticket) (r engine.Result) {
 func (t *txn) operate(ctx context.Context, tk *ticket, r *engine.Result) error {
 	op := &tk.op
 	t.used = t.used || !op.Kind.OnSavepoint()
-	w := driver.Write{Key: op.Key, LockTimeout: tk.lockTimeout}
-	if modify := modifiers[op.Kind]; modify != nil {
-		var err error
-		w.After, err = t.read(ctx, tk, r)
-		if err != nil {
-			return err
-		}
-		w.Value, err = modify(op, r)
-		if err != nil {
-			return err
-		}
-		return t.write(ctx, w)
+	if operation.Of(op.Kind).IsReadModifyWrite() {
+		return t.modify(ctx, tk, r)
 	}
+	w := driver.Write{Key: op.Key, LockTimeout: tk.lockTimeout}
 	switch op.Kind {
 	case engine.OpGet, engine.OpScan, engine.OpLock:
 		_, err := t.read(ctx, tk, r)
@@ -68,7 +60,7 @@ func (tk *ticket) query() driver.Query {
 		LockTimeout: tk.lockTimeout,
 	}
 	switch {
-	case modifiers[op.Kind] != nil:
+	case operation.Of(op.Kind).IsReadModifyWrite():
 		q.Lock = driver.ToWrite
 	case op.Lock == engine.Shared:
 		q.Lock = driver.Shared

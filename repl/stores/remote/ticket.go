@@ -9,8 +9,8 @@ import (
 	"conclave-stores/driver"
 	"conclave-stores/internal/progress"
 	"conclave/engine"
+	"conclave/engine/operation"
 	"conclave/engine/view"
-	"conclave/repl/once"
 	"conclave/repl/session"
 )
 
@@ -65,7 +65,8 @@ func (s *Server) SubmitAuto(o engine.TxnOptions, op engine.Op) session.Ticket {
 	return s.submit(t, op, func(ctx context.Context, tk *ticket) engine.Result {
 		for attempt := 1; ; attempt++ {
 			r := t.autocommit(ctx, tk)
-			if !once.IsConflict(r.Err) || attempt == once.MaxAttempts || ctx.Err() != nil {
+			isLast := attempt == operation.MaxAutocommitAttempts
+			if !operation.IsRetryable(r.Err) || isLast || ctx.Err() != nil {
 				return r
 			}
 			if attempt > 1 { // random backoff keeps contending clients from colliding again

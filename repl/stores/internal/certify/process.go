@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"conclave-stores/internal/rpc"
+	"conclave/util/osfile/proctree"
 )
 
 // pollInterval is the pause between two attempts to connect.
@@ -22,9 +23,9 @@ type process struct {
 	address string
 	client  *rpc.Client
 
-	cmd    *exec.Cmd     // nil once it has been killed
-	exited chan struct{} // closed when cmd has ended
-	output *tail         // of the latest start; it may be read once exited is closed
+	tree   *proctree.Tree // nil once it has been killed
+	exited chan struct{}  // closed when the command has ended
+	output *tail          // of the latest start; it may be read once exited is closed
 }
 
 // newProcess chooses a free port.
@@ -53,14 +54,14 @@ func (p *process) start(ctx context.Context) error {
 	cmd.Env = append(os.Environ(), "PORT="+port)
 	cmd.Stdout, cmd.Stderr = p.output, p.output
 	cmd.WaitDelay = time.Second // a child that outlives the command keeps the output open
-	setProcessGroup(cmd)
-	if err := cmd.Start(); err != nil {
+	tree, err := proctree.Start(cmd)
+	if err != nil {
 		return err
 	}
 	exited := make(chan struct{})
-	p.cmd, p.exited = cmd, exited
+	p.tree, p.exited = tree, exited
 	go func() {
-		_ = cmd.Wait() // ProcessState has the result
+		_ = tree.Wait() // cmd.ProcessState has the result
 		close(exited)
 	}()
 	isUp := poll(ctx, p.config.StartTimeout, func() bool { return p.hasExited() || p.isListening() })
@@ -78,10 +79,10 @@ func (p *process) start(ctx context.Context) error {
 
 // kill sends SIGKILL to the participant and its children, and waits for it.
 func (p *process) kill() {
-	if p.cmd != nil {
-		killProcessGroup(p.cmd.Process)
+	if p.tree != nil {
+		p.tree.Kill()
 		<-p.exited
-		p.cmd = nil
+		p.tree = nil
 	}
 	p.client.Close()
 }
@@ -91,7 +92,7 @@ func (p *process) hasExited() bool {
 	case <-p.exited:
 		return true
 	default:
-		return p.cmd == nil
+		return p.tree == nil
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"conclave-stores/internal/rpc"
 	"conclave-stores/remote"
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
@@ -121,7 +122,7 @@ func (c *Coordinator) KeyPrefix() string { return c.prefix }
 // Check implements session.Coordinator.
 func (c *Coordinator) Check(st lang.Enlist) error {
 	if c.config.Participants[st.Participant] == nil {
-		err := &session.Error{Code: "NO_SUCH_PARTICIPANT",
+		err := &session.Error{Code: errcode.NoSuchParticipant,
 			Message: "there is no participant " + phrase.Cut(lang.Quote(st.Participant), 200) + "."}
 		names := slices.Sorted(maps.Keys(c.config.Participants))
 		return err.Advise("--participant has named %s.", phrase.And(names))
