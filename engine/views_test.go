@@ -394,7 +394,7 @@ func (r *viewRun) checkMessages() {
 		arrival = max(arrival, m.At)
 		r.expect("MESSAGES has what was sent, in order of arrival", m, MessageView{
 			Message: m.Message, From: e.Node, To: e.Peer, Kind: e.MessageType(), Txn: e.Txn, At: arrival,
-			Text: m.Text, Says: e.Says, Range: cmp.Or(e.Range, m.Range), Raft: e.Raft, Payload: e.Payload,
+			Text: m.Text, Says: e.RawFacts, Range: cmp.Or(e.Range, m.Range), Raft: e.Raft, Payload: e.Payload,
 		})
 	}
 	deadline := r.NextEventAt()

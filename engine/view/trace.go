@@ -21,23 +21,13 @@ type Trace struct {
 	Txn    uint64
 	Detail string // the rest of the row, for people
 
-	Seq uint64 // numbers all events since the cluster started, from 1
-	// Deprecated: use [Trace.EventKind]. Kind is TraceOther for most kinds.
-	Kind    base.TraceKind
+	Seq     uint64 // numbers all events since the cluster started, from 1
 	Message uint64 // the message's number: 12 for m12
-	// Deprecated: use [Trace.MessageType], [Trace.RecordType], [Trace.Statement] or [Trace.ReplyType].
-	Word string
-	Peer string // the other end of the message
-	LSN  uint64 // of an append or a sync
-
-	// Deprecated: use [Trace.EventKind].
-	What  base.TraceKind
-	Range string // the range of a record, or of a message's participant
-	// Deprecated: use the methods of Trace, such as [Trace.Key] and [Trace.Term], and Payload.
-	Says Facts
-	Raft string // a Raft message's arguments, or a Raft entry's action (see RaftEntry)
-
-	Forced bool // the event appends a record that is forced (see Record)
+	Peer    string // the other end of the message
+	LSN     uint64 // of an append or a sync
+	Range   string // the range of a record, or of a message's participant
+	Raft    string // a Raft message's arguments, or a Raft entry's action (see RaftEntry)
+	Forced  bool   // the event appends a record that is forced (see Record)
 
 	Payload Payload
 
@@ -45,16 +35,17 @@ type Trace struct {
 	// counts the dropped events that repeated this one, and RepeatedUntil is the time of the last.
 	Repeats       int
 	RepeatedUntil int64
+
+	// The methods decode these three fields, which are no part of the supported API. The meaning of
+	// RawWord, and of some of RawFacts, depends on RawKind.
+	RawKind  base.TraceKind
+	RawWord  string
+	RawFacts Facts
 }
 
 // EventKind returns the kind of the event: one of package engine's Trace constants, such as
 // TraceSend.
-func (t *Trace) EventKind() base.TraceKind {
-	if t.What == 0 { // a caller has built the event, and set only Kind
-		return t.Kind
-	}
-	return t.What
-}
+func (t *Trace) EventKind() base.TraceKind { return t.RawKind }
 
 // MessageType returns the type of the message that is sent, delivered, refused or lost: a Msg
 // constant.
@@ -74,27 +65,27 @@ func (t *Trace) WaitingRequest() string {
 	if t.Statement() != "" {
 		return ""
 	}
-	return t.Says.Request
+	return t.RawFacts.Request
 }
 
 // Key returns the key that is read, written, locked or waited for.
-func (t *Trace) Key() string { return t.Says.Key }
+func (t *Trace) Key() string { return t.RawFacts.Key }
 
 // Value returns the argument or the result that the event carries: the value that is written or
 // read, the name of a savepoint, LockShared in a shared MsgLock, the content of a Raft entry, or
 // the heuristic decision that a real one follows.
-func (t *Trace) Value() string { return t.Says.Value }
+func (t *Trace) Value() string { return t.RawFacts.Value }
 
 // Status returns the state or the result that the event reports: VoteYes, VoteNo, or a Status,
 // Timestamp, Uncertain or Checkpoint constant.
-func (t *Trace) Status() string { return t.Says.Status }
+func (t *Trace) Status() string { return t.RawFacts.Status }
 
 // Reason returns why a request was rejected, or a statement or transaction failed: a Reason
 // constant.
-func (t *Trace) Reason() string { return t.Says.Why }
+func (t *Trace) Reason() string { return t.RawFacts.Why }
 
 // Timestamp returns the timestamp that is allocated, read at or committed at.
-func (t *Trace) Timestamp() uint64 { return t.Says.TS }
+func (t *Trace) Timestamp() uint64 { return t.RawFacts.TS }
 
 // UncertaintyLimit returns the timestamp at which a snapshot's uncertainty interval ends.
 func (t *Trace) UncertaintyLimit() uint64 { return t.countAs(base.CountIsUncertaintyLimit) }
@@ -103,14 +94,14 @@ func (t *Trace) UncertaintyLimit() uint64 { return t.countAs(base.CountIsUncerta
 func (t *Trace) Term() uint64 {
 	isRaftMessage := t.MessageType() != "" && t.Payload.Group != ""
 	if isRaftMessage {
-		return t.Says.Count
+		return t.RawFacts.Count
 	}
 	return t.countAs(base.CountIsTerm)
 }
 
 // EntryIndex returns the index of the Raft entry that is appended, of the first entry that
 // AppendEntries carries, or of the last entry that its reply acknowledges.
-func (t *Trace) EntryIndex() uint64 { return t.Says.Index }
+func (t *Trace) EntryIndex() uint64 { return t.RawFacts.Index }
 
 // Duration returns the length of a commit wait or of an injected delay, the time to live of a
 // Percolator lock, or the time that is left of a leader lease.
@@ -122,18 +113,18 @@ func (t *Trace) AffectedLSN() uint64 { return t.countAs(base.CountIsLSN) }
 
 // Content returns what the message, record or other event contains, as text for people. Unlike
 // Detail, it has no message number, LSN, type or peer.
-func (t *Trace) Content() string { return t.Says.String() }
+func (t *Trace) Content() string { return t.RawFacts.String() }
 
 func (t *Trace) wordAs(meaning base.WordMeaning) string {
-	if base.TraceKinds[t.EventKind()].Word != meaning {
+	if base.TraceKinds[t.RawKind].Word != meaning {
 		return ""
 	}
-	return t.Word
+	return t.RawWord
 }
 
 func (t *Trace) countAs(meaning base.CountMeaning) uint64 {
-	if base.TraceKinds[t.EventKind()].Count != meaning {
+	if base.TraceKinds[t.RawKind].Count != meaning {
 		return 0
 	}
-	return t.Says.Count
+	return t.RawFacts.Count
 }

@@ -132,7 +132,7 @@ func traceOf(text, messageType string) (trace []engine.TraceView) {
 	for i, word := range strings.Fields(text) {
 		name := strings.TrimRight(word, "0123456789")
 		v := engine.TraceView{Seq: uint64(i + 1), Time: int64(i + 1), Node: "n1", Peer: "n2", Event: name}
-		v.What, v.Word = kinds[name], messageType
+		v.RawKind, v.RawWord = kinds[name], messageType
 		v.Message, _ = strconv.ParseUint(word[len(name):], 10, 64)
 		if name == "deliver" {
 			v.Node, v.Peer = v.Peer, v.Node

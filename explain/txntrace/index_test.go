@@ -16,9 +16,9 @@ func TestIndexSelectsWhatATransactionNeeds(t *testing.T) {
 		untilOver
 	)
 	of := func(txn uint64) engine.TraceView { return engine.TraceView{Txn: txn} }
-	sync := func(node string) engine.TraceView { return engine.TraceView{What: engine.TraceSync, Node: node} }
+	sync := func(node string) engine.TraceView { return engine.TraceView{RawKind: engine.TraceSync, Node: node} }
 	wait := func(txn uint64, holders ...uint64) engine.TraceView {
-		return engine.TraceView{What: engine.TraceWait, Txn: txn, Payload: view.Payload{Holders: view.ListOf(holders...)}}
+		return engine.TraceView{RawKind: engine.TraceWait, Txn: txn, Payload: view.Payload{Holders: view.ListOf(holders...)}}
 	}
 	delay := func(from, to string) (v engine.TraceView) {
 		v.Event = view.EventDelay
@@ -26,8 +26,8 @@ func TestIndexSelectsWhatATransactionNeeds(t *testing.T) {
 		return v
 	}
 	notice := wait(8, 1)
-	notice.What = engine.TraceSend
-	notice.Word = view.MsgWaiting
+	notice.RawKind = engine.TraceSend
+	notice.RawWord = view.MsgWaiting
 	events := []struct {
 		what  string
 		event engine.TraceView
@@ -44,7 +44,7 @@ func TestIndexSelectsWhatATransactionNeeds(t *testing.T) {
 		{"a holder's past", of(2), never},
 		{"its first event", of(1), always},
 		{"a sync before its append", sync("n1"), never},
-		{"its append", engine.TraceView{Txn: 1, What: engine.TraceAppend, Node: "n1"}, always},
+		{"its append", engine.TraceView{Txn: 1, RawKind: engine.TraceAppend, Node: "n1"}, always},
 		{"another node's sync", sync("n2"), never},
 		{"the next sync", sync("n1"), always},
 		{"the second sync", sync("n1"), always},
@@ -55,7 +55,7 @@ func TestIndexSelectsWhatATransactionNeeds(t *testing.T) {
 		{"a wait for it and for another", wait(4, 5, 1), always},
 		{"an event of that waiter", of(4), never},
 		{"an event of that other holder", of(5), never},
-		{"its cycle", engine.TraceView{What: engine.TraceDeadlock, Txn: 6, Payload: view.Payload{Path: view.ListOf[uint64](6, 1, 7)}}, always},
+		{"its cycle", engine.TraceView{RawKind: engine.TraceDeadlock, Txn: 6, Payload: view.Payload{Path: view.ListOf[uint64](6, 1, 7)}}, always},
 		{"an event of a transaction in its cycle", of(7), always},
 		{"traffic before its last mention", engine.TraceView{Message: 2}, always},
 		{"the notice of a wait for it", notice, always},
@@ -69,7 +69,7 @@ func TestIndexSelectsWhatATransactionNeeds(t *testing.T) {
 		var trace []engine.TraceView
 		for _, e := range events {
 			if isOver && e.event == of(1) {
-				e.event = engine.TraceView{Txn: 1, What: engine.TraceReply, Word: view.ReplyRolledBack}
+				e.event = engine.TraceView{Txn: 1, RawKind: engine.TraceReply, RawWord: view.ReplyRolledBack}
 			}
 			trace = append(trace, e.event)
 		}

@@ -24,7 +24,7 @@ func numbered(trace ...engine.TraceView) events {
 }
 
 func own(what engine.TraceKind, node, word string) engine.TraceView {
-	return engine.TraceView{Txn: 1, What: what, Node: node, Word: word}
+	return engine.TraceView{Txn: 1, RawKind: what, Node: node, RawWord: word}
 }
 
 func crashOf(node string) engine.TraceView {
@@ -37,11 +37,11 @@ func recoveryOf(node string) engine.TraceView {
 
 // startOf returns a START record that follows all other records.
 func startOf(node string) engine.TraceView {
-	return engine.TraceView{What: engine.TraceAppend, Word: view.RecordStart, Node: node, LSN: 99}
+	return engine.TraceView{RawKind: engine.TraceAppend, RawWord: view.RecordStart, Node: node, LSN: 99}
 }
 
 func raftEvent(what engine.TraceKind, node, rng string) engine.TraceView {
-	return engine.TraceView{What: what, Node: node, Payload: view.Payload{Group: rng}}
+	return engine.TraceView{RawKind: what, Node: node, Payload: view.Payload{Group: rng}}
 }
 
 // appendOf returns the append of a record of r1, which is an entry unless its index is 0.
@@ -69,10 +69,10 @@ func election(node string, term, index uint64) events {
 
 // message returns the send and the delivery of a message between the coordinator and a range.
 func message(id uint64, kind, from, to, rng, status string) events {
-	send := engine.TraceView{Txn: 1, What: engine.TraceSend, Message: id, Word: kind, Node: from, Peer: to, Range: rng}
-	send.Says.Status = status
+	send := engine.TraceView{Txn: 1, RawKind: engine.TraceSend, Message: id, RawWord: kind, Node: from, Peer: to, Range: rng}
+	send.RawFacts.Status = status
 	delivery := send
-	delivery.What = engine.TraceDeliver
+	delivery.RawKind = engine.TraceDeliver
 	delivery.Node, delivery.Peer = to, from
 	return events{send, delivery}
 }
@@ -180,10 +180,10 @@ func TestReadingOfMessages(t *testing.T) {
 	answered := func(t *Txn) any { return last(t.Messages).Request.Sent.Seq }
 	isRepeat := func(t *Txn) any { return last(t.Messages).Previous != nil }
 	otherRead := request(2, view.MsgRead)
-	otherRead[0].Says.Key = "other"
+	otherRead[0].RawFacts.Key = "other"
 	inquiry := reply(1, view.MsgInquire, "")
 	refusal := prepare[0]
-	refusal.What = engine.TraceRefused
+	refusal.RawKind = engine.TraceRefused
 	checkReadings(t, []readingCase{
 		{"a reply answers the later of two kinds of request",
 			[]events{request(1, view.MsgWithdraw), request(2, view.MsgOnePhase), reply(3, view.MsgOnePhaseReply, "")}, answered, 4},
@@ -225,7 +225,7 @@ func TestReadingOfMessages(t *testing.T) {
 		{"a lookup involves no participant", []events{request(1, view.MsgLookup)}, func(t *Txn) any { return len(t.Participants) }, 0},
 		{"a timeout ends the latest request to its node",
 			[]events{prepare, message(2, view.MsgPrepare, "n1", "n2", "r2", ""), message(3, view.MsgPrepare, "n1", "n3", "r3", ""),
-				{{Txn: 1, What: engine.TraceTimeout, Payload: view.Payload{Node: "n2"}}}},
+				{{Txn: 1, RawKind: engine.TraceTimeout, Payload: view.Payload{Node: "n2"}}}},
 			func(t *Txn) any { return t.UnansweredRequest(last(t.Events)).To.Range }, "r2"},
 		{"a later failure is no obstacle yet", []events{{prepare[0], crashOf("n3"), crashOf("n2")}},
 			func(t *Txn) any { return []int{len(t.WhyUndecided(3)), len(t.WhyUndecided(Now))} }, "[0 1]"},
@@ -234,7 +234,7 @@ func TestReadingOfMessages(t *testing.T) {
 
 func TestReadingOfRecordsAndCrashes(t *testing.T) {
 	prepare := request(1, view.MsgPrepare)
-	prepared := events{appendOf("n2", view.RecordPrepared, 0, 0), {What: engine.TraceSync, Node: "n2", LSN: 1}}
+	prepared := events{appendOf("n2", view.RecordPrepared, 0, 0), {RawKind: engine.TraceSync, Node: "n2", LSN: 1}}
 	aborted := events{appendOf("n2", view.RecordAborted, 0, 0)}
 	backup := events{point("n2", view.PointTerminationStarted, 0)}
 	restart := func(node string) events { return events{crashOf(node), recoveryOf(node), startOf(node)} }
@@ -296,12 +296,12 @@ func TestWhichInputsCanCauseAFailure(t *testing.T) {
 	reasons := []string{"", view.ReasonTimeout, view.ReasonNodeDown, view.ReasonDeadlock, view.ReasonDiskFull}
 	refused := func(m events) events {
 		m[1] = m[0]
-		m[1].What = engine.TraceRefused
+		m[1].RawKind = engine.TraceRefused
 		return m
 	}
 	rejection := func(kind, status, why string) events {
 		m := reply(2, kind, status)
-		m[1].Says.Why = why
+		m[1].RawFacts.Why = why
 		return m
 	}
 	matches := func(t *Txn) any {
@@ -325,7 +325,7 @@ func TestTheOnlyPartWithoutAProtocolHasACommitPoint(t *testing.T) {
 	ask[0].Payload.Protocol = uint8(protocol.None)
 	commit := appendOf("n2", view.RecordCommitted, 0, 0)
 	commit.Payload.NumWrites = 1
-	done := events{commit, {What: engine.TraceSync, Node: "n2", LSN: 1}}
+	done := events{commit, {RawKind: engine.TraceSync, Node: "n2", LSN: 1}}
 	hasPoint := func(t *Txn) any { return t.CommitPoint() != nil }
 	checkReadings(t, []readingCase{
 		{"one part and a reader", []events{message(2, view.MsgRead, "n1", "n3", "r2", ""), ask, done}, hasPoint, true},

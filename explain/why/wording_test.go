@@ -13,12 +13,12 @@ import (
 // These tests word hand-built models, for the states that few scripts reach.
 
 func record(word string) *txntrace.Record {
-	return &txntrace.Record{Event: &txntrace.Event{TraceView: &engine.TraceView{What: engine.TraceAppend, Word: word, Seq: 5}}}
+	return &txntrace.Record{Event: &txntrace.Event{TraceView: &engine.TraceView{RawKind: engine.TraceAppend, RawWord: word, Seq: 5}}}
 }
 
 func noVote(seq uint64) *txntrace.Event {
 	e := &txntrace.Event{TraceView: &engine.TraceView{Seq: seq}}
-	e.Says.Status = view.VoteNo
+	e.RawFacts.Status = view.VoteNo
 	e.Msg = &txntrace.Message{Kind: view.MsgVote, Sent: e}
 	return e
 }
@@ -44,7 +44,7 @@ func TestAReasonHasOnlyTheDetailsOfItsRejection(t *testing.T) {
 	}
 	for _, tt := range tests {
 		vote := noVote(1)
-		vote.Says.Why = tt.why
+		vote.RawFacts.Why = tt.why
 		vote.Payload = tt.details
 		if got := emptyWriter().reasonOf(vote.Msg); !strings.HasPrefix(got, tt.want) {
 			t.Errorf("%s: got %q, want %q", tt.why, got, tt.want)
@@ -58,7 +58,7 @@ func TestOnlyAParticipantsOwnReasonIsAnOrigin(t *testing.T) {
 		view.ReasonReadConflict: true, view.ReasonAbortedByPeer: false, view.ReasonRolledBack: false,
 	} {
 		vote := noVote(1)
-		vote.Says.Why = why
+		vote.RawFacts.Why = why
 		if got := emptyWriter().rejectionAsOrigin(vote.Msg) != nil; got != want {
 			t.Errorf("%s: got %t", why, got)
 		}

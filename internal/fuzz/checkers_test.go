@@ -33,7 +33,7 @@ a: COMMIT`)
 		victim, winner uint64
 		isAllowed      bool
 	}{{3, 4, true}, {4, 3, false}, {2, 4, true}, {4, 2, false}, {1, 4, false}, {3, 2, true}, {2, 3, false}} {
-		e := engine.TraceView{What: engine.TraceWounded, Txn: c.victim}
+		e := engine.TraceView{RawKind: engine.TraceWounded, Txn: c.victim}
 		e.Payload.Other = c.winner
 		sim.violations = nil
 		if sim.checkers[0].onTrace(sim, &e); sim.hasViolation(wrongPolicy) == c.isAllowed {

@@ -109,7 +109,7 @@ func TestLabels(t *testing.T) {
 		{"ELECT", facts{Who: "r1", Count: 2}, "RequestVote r1 t2", Doubt},
 		{"BALLOT", facts{Who: "r1", Status: "no"}, "RequestVoteReply r1 no", Bad},
 	} {
-		v := engine.TraceView{Txn: 4, Word: test.typ, Says: test.facts}
+		v := engine.TraceView{Txn: 4, RawWord: test.typ, RawFacts: test.facts}
 		v.Payload.Group = test.facts.Who
 		v.Payload.Holders = view.ListOf[uint64](9, 2)
 		labels, tone := sequence.MessageLabels(&v, phrase.Txn), sequence.MessageEffect(&v).Tone()

@@ -11,7 +11,7 @@ type TraceKindInfo struct {
 	Count CountMeaning
 }
 
-// WordMeaning says what the field Word of a trace event holds.
+// WordMeaning says what the field RawWord of a trace event holds.
 type WordMeaning uint8
 
 const (

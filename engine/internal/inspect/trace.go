@@ -39,7 +39,7 @@ func traceView(e *effect.Event) view.Trace {
 	f := e.Details()
 	v := view.Trace{
 		Time: int64(e.Time), Event: e.Name(), Txn: uint64(e.Txn), Detail: e.Text(&f),
-		Message: e.ID, LSN: uint64(e.LSN), Kind: e.What, What: e.What, Says: f,
+		Message: e.ID, LSN: uint64(e.LSN), RawKind: e.What, RawFacts: f,
 		Node: nameOf(e.Node), Raft: raftDetail(e.Msg, e.Record), Payload: payloadOf(e),
 		Seq: e.Seq, Repeats: e.Repeats, RepeatedUntil: int64(e.RepeatedUntil),
 	}
@@ -49,22 +49,19 @@ func traceView(e *effect.Event) view.Trace {
 			v.Raft = "prepare " + f.Value
 		}
 	}
-	if e.What > effect.Submitted {
-		v.Kind = effect.Other
-	}
 	if r := e.Range(); r != 0 {
 		v.Range = r.String()
 	}
 	switch {
 	case e.Msg != nil:
-		v.Word, v.Peer = e.Msg.Kind(), e.Peer.String()
+		v.RawWord, v.Peer = e.Msg.Kind(), e.Peer.String()
 	case e.Record != nil:
-		v.Word = wal.Inner(e.Record).Type().String()
+		v.RawWord = wal.Inner(e.Record).Type().String()
 		v.Forced = wal.IsForced(e.Record)
 	case e.What == effect.Answered:
-		v.Word = f.Status
+		v.RawWord = f.Status
 	case e.What == effect.Submitted:
-		v.Word = f.Request
+		v.RawWord = f.Request
 	}
 	return v
 }

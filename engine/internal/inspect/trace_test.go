@@ -198,8 +198,8 @@ func TestTraceOfRaftMessages(t *testing.T) {
 		want.Count = 3
 		want.Text = "r4 term 3 " + want.Value
 		got := traceOfMessage(test.m)
-		if got.Word != test.kind || got.Says != want || got.Payload.Group != "r4" {
-			t.Errorf("got %s %+v, want %s %+v", got.Word, got.Says, test.kind, want)
+		if got.RawWord != test.kind || got.RawFacts != want || got.Payload.Group != "r4" {
+			t.Errorf("got %s %+v, want %s %+v", got.RawWord, got.RawFacts, test.kind, want)
 		}
 	}
 }
@@ -252,7 +252,7 @@ var tracedRecords = []struct {
 func TestTraceOfEachRecord(t *testing.T) {
 	for _, test := range tracedRecords {
 		got, want := traceOfRecord(test.rec), test.want
-		if got.Detail != "LSN 1 "+test.text || got.Payload != want || got.Says.TS != want.CommitTS {
+		if got.Detail != "LSN 1 "+test.text || got.Payload != want || got.RawFacts.TS != want.CommitTS {
 			t.Errorf("got %+v, want %s with %+v", got, test.text, want)
 		}
 		if test.action == "" {
@@ -288,12 +288,12 @@ func TestTraceOfLargeCommits(t *testing.T) {
 			p := v.Payload
 			writes, reads := view.Items(p.Writes), view.Items(p.Reads)
 			if [2]int{p.NumWrites, p.NumReads} != size || p.Protocol != uint8(protocol.Basic) {
-				t.Errorf("%s of size %v has %+v", v.Word, size, p)
+				t.Errorf("%s of size %v has %+v", v.RawWord, size, p)
 			}
 			isWhole := [2]int{len(writes), len(reads)} == size
 			hasFirst := writes[0].Key == "a" && (reads != nil) == (size[1] > 0)
 			if isWhole != (size[0]+size[1] <= 64) || !hasFirst {
-				t.Errorf("%s of size %v lists %v and %v", v.Word, size, writes, reads)
+				t.Errorf("%s of size %v lists %v and %v", v.RawWord, size, writes, reads)
 			}
 		}
 		if entry.Raft != "prepare "+record.Detail() || len(record.Writes) != size[0] {
@@ -301,7 +301,7 @@ func TestTraceOfLargeCommits(t *testing.T) {
 		}
 		want := map[int]string{1: "a", 3: "a b b", 4: "a b b and 1 more", 60: "a b b and 57 more",
 			70: "a b b and 67 more"}
-		if v := traceOfMessage(prepare); v.Says.Text != want[size[0]] || v.Payload.Ranges != rangeNames {
+		if v := traceOfMessage(prepare); v.RawFacts.Text != want[size[0]] || v.Payload.Ranges != rangeNames {
 			t.Errorf("PREPARE of size %v is %+v", size, v)
 		}
 	}
@@ -393,7 +393,7 @@ func TestTraceOfStatements(t *testing.T) {
 		want.Mode = view.ModePessimistic
 		facts := op.Facts()
 		h.AddStatement(trace.Header{What: effect.Submitted}, &facts, &x, op)
-		if got := h.last(); got.Payload != want || got.Kind != effect.Submitted {
+		if got := h.last(); got.Payload != want || got.RawKind != effect.Submitted {
 			t.Errorf("%+v has %+v, want %+v", op, got, want)
 		}
 	}

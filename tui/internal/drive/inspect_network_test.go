@@ -23,16 +23,16 @@ func (in *inspection) checkNetwork() {
 	want := mapped(head(inFlight, 60), func(m engine.MessageView) scene.Message {
 		id, _ := strconv.ParseUint(m.Message[1:], 10, 64)
 		return in.wantMessage(&engine.TraceView{
-			Message: id,
-			Node:    m.From,
-			Peer:    m.To,
-			Time:    m.At,
-			Txn:     m.Txn,
-			Word:    m.Kind,
-			Range:   m.Range,
-			Raft:    m.Raft,
-			Says:    m.Says,
-			Payload: m.Payload,
+			Message:  id,
+			Node:     m.From,
+			Peer:     m.To,
+			Time:     m.At,
+			Txn:      m.Txn,
+			RawWord:  m.Kind,
+			Range:    m.Range,
+			Raft:     m.Raft,
+			RawFacts: m.Says,
+			Payload:  m.Payload,
 		})
 	})
 	in.equal("the messages in flight", got.Messages, want)

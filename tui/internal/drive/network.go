@@ -47,10 +47,10 @@ func (b *sceneBuilder) network() (n scene.Network) {
 // One function can then describe both the messages in flight and those in the trace.
 func sendOf(m *engine.MessageView) *engine.TraceView {
 	v := &engine.TraceView{
-		Kind: engine.TraceSend, Node: m.From, Peer: m.To, Time: m.At, Txn: m.Txn,
-		// In the event of a message, Word is the message's type, and Says has its text as
+		RawKind: engine.TraceSend, Node: m.From, Peer: m.To, Time: m.At, Txn: m.Txn,
+		// In the event of a message, RawWord is the message's type, and RawFacts has its text as
 		// structured fields.
-		Word: m.Kind, Range: m.Range, Raft: m.Raft, Says: m.Says, Payload: m.Payload,
+		RawWord: m.Kind, Range: m.Range, Raft: m.Raft, RawFacts: m.Says, Payload: m.Payload,
 	}
 	// The message named m7 has the ID 7.
 	_, _ = fmt.Sscanf(m.Message, "m%d", &v.Message)

@@ -50,17 +50,17 @@ func TestFocusListsTheCaptionAndThenTheLatestStatements(t *testing.T) {
 // an event, and the step begins at the bar.
 func focusStep(trace string, results ...*result.Result) *focus.Step {
 	events := map[string]engine.TraceView{
-		"GET":       {What: engine.TraceSubmit, Word: "GET"},
-		"SCAN":      {What: engine.TraceSubmit, Word: "SCAN"},
-		"PUT":       {What: engine.TraceSubmit, Word: "PUT"},
-		"wait":      {What: engine.TraceWait},
-		"ok":        {Kind: engine.TraceReply, Word: view.ReplyCommitted},
-		"rollback":  {Kind: engine.TraceReply, Word: view.ReplyRolledBack},
+		"GET":       {RawKind: engine.TraceSubmit, RawWord: "GET"},
+		"SCAN":      {RawKind: engine.TraceSubmit, RawWord: "SCAN"},
+		"PUT":       {RawKind: engine.TraceSubmit, RawWord: "PUT"},
+		"wait":      {RawKind: engine.TraceWait},
+		"ok":        {RawKind: engine.TraceReply, RawWord: view.ReplyCommitted},
+		"rollback":  {RawKind: engine.TraceReply, RawWord: view.ReplyRolledBack},
 		"send":      {Message: 1, Node: "n1", Peer: "n2"},
 		"self":      {Message: 1, Node: "n1", Peer: "n1"},
 		"log":       {Node: "n1"},
-		"crash":     {Kind: engine.TraceCrash, Event: view.EventCrash},
-		"restart":   {Kind: engine.TraceRecover, Event: view.EventRecover},
+		"crash":     {RawKind: engine.TraceCrash, Event: view.EventCrash},
+		"restart":   {RawKind: engine.TraceRecover, Event: view.EventRecover},
 		"partition": {Event: view.EventPartition},
 	}
 	s := &focus.Step{Results: results, Ranges: []engine.RangeView{{Range: "r1", Node: "n1"}}}
@@ -180,7 +180,7 @@ func TestKeysInFocus(t *testing.T) {
 	s.Keys = map[string]bool{"a-b_é": true, "a": true}
 	s.Caption = []string{"t4 and 5 are no transactions"}
 	for i := range s.Trace {
-		s.Trace[i].Says.Key = fmt.Sprint("k", i+1)
+		s.Trace[i].RawFacts.Key = fmt.Sprint("k", i+1)
 	}
 	// The statement, its rows, the step's events, and then the transaction's earlier ones, up to
 	// eight.
