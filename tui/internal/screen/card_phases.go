@@ -48,7 +48,6 @@ func (p *painter) isMainTxn(txn uint64) bool {
 func (p *painter) bandInk(t diagram.Tone) style.Ink {
 	switch t {
 	case diagram.Good:
-		// This is BandGood, except for the deprecated package panel, which predates that ink.
 		return style.BandGood
 	case diagram.Doubt:
 		return style.BandDoubt

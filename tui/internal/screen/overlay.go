@@ -74,7 +74,7 @@ func (p *painter) layOutOverlay(o *Overlay) overlayBox {
 	o.viewport.SetLines(withMargin(lines))
 	box.lines = lines
 	offset := o.Scroll
-	// Another program may have set Scroll since the user has scrolled.
+	// The place applies unless Scroll has been set otherwise, as for a view that opens at its end.
 	if o.place.offset == o.Scroll {
 		offset = o.place.offsetIn(lines)
 	}

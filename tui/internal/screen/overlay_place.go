@@ -13,8 +13,7 @@ type entryID struct {
 	number uint64
 }
 
-// numberedEntry returns the entry of a record or an event. It returns nil for 0, because the scene of
-// another program may lack the numbers.
+// numberedEntry returns the entry of a record or an event. It returns nil for 0, which identifies neither.
 func numberedEntry(number uint64) *entryID {
 	if number == 0 {
 		return nil

@@ -8,7 +8,7 @@ import (
 	"conclave/tui/internal/scene"
 )
 
-// overlayState is the part of an Overlay that package panel does not export.
+// overlayState is the part of an Overlay that only this package updates.
 type overlayState struct {
 	filter Input // of the records, keys or results; the events use UI.Filter
 	place  place

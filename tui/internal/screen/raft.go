@@ -141,17 +141,12 @@ func (p *painter) rpcs() (list []rpc) {
 	}
 	for i := range p.s.Raft.Finished {
 		m := &p.s.Raft.Finished[i]
-		all = append(all, message{
-			Message:    m,
-			isFinished: true,
-		})
+		all = append(all, message{Message: m, isFinished: true})
 	}
 	slices.SortStableFunc(all, func(a, b message) int { return cmp.Compare(a.ID, b.ID) })
 	for i, m := range all {
 		m = m.withWords(cmp.Or(m.RPC, m.Words))
-		// In a scene that another program has built, a message may have no ID.
-		hasID := m.ID != 0
-		if i > 0 && hasID && m.ID == all[i-1].ID {
+		if i > 0 && m.ID == all[i-1].ID {
 			m = m.withSuffix(", duplicate")
 		}
 		if !tryMergeInto(list, m) {

@@ -85,6 +85,9 @@ func TestLeastImportantRaftArrowsAreHiddenFirst(t *testing.T) {
 		{RPC: "Beat", Kind: view.MsgHeartbeat},
 		{Words: "Prepare"},
 	}}}
+	for i := range s.Raft.Finished {
+		s.Raft.Finished[i].ID = uint64(i + 1)
+	}
 	s.Raft.Table.Leader = "n1"
 	s.Raft.Table.Replicas = []view.RaftReplica{{Node: "n2", HasLeader: true}}
 	byImportance := []string{
@@ -121,7 +124,9 @@ func TestNarrowRaftArrowKeepsItsArguments(t *testing.T) {
 			Arguments: "term 2",
 			Labels:    view.ListOf(long, "Short"),
 		}
-		p := painterOf(&scene.Scene{Raft: &scene.Raft{Finished: []scene.Message{m, m}}}, new(UI))
+		retry := m
+		retry.ID = m.ID + 1
+		p := painterOf(&scene.Scene{Raft: &scene.Raft{Finished: []scene.Message{m, retry}}}, new(UI))
 		// Painting must not change the scene.
 		for range 2 {
 			checkRule(t, kind, sketch(drawn(60, 1, p.drawRPCs)[0]), want)
