@@ -87,6 +87,7 @@ func (r *runner) countRest(in *statementReader) bool {
 // statementReader parses standard input line by line.
 type statementReader struct {
 	lines      *lineReader
+	migrator   lang.Migrator
 	reader     input.Reader
 	hasStarted bool               // the first line has been read
 	hasEnded   bool               // the input has no more lines
@@ -96,15 +97,20 @@ type statementReader struct {
 // next returns the statements of the next unit, or false if the input has ended. The slice is valid
 // until the next call. At the end of the input it returns a SQL statement that is still open.
 func (in *statementReader) next() ([]lang.Statement, bool) {
-	needsLine := func() bool { return len(in.ahead) == 0 || slices.ContainsFunc(in.ahead[0], lacksFinalResult) }
-	for !in.hasEnded && needsLine() {
-		units := in.readLine()
-		// Nearly every line is one unit that can run at once, and needs no copy.
-		if len(in.ahead) == 0 && len(units) == 1 && !slices.ContainsFunc(units[0].Stmts, lacksFinalResult) {
-			return units[0].Stmts, true
+	for !in.hasEnded && len(in.ahead) == 0 {
+		lines := in.readLines()
+		for _, line := range lines {
+			units := in.parse(line)
+			// Nearly every line is one unit that can run at once, and needs no copy.
+			if len(lines) == 1 && len(units) == 1 && !in.hasEnded {
+				return units[0].Stmts, true
+			}
+			for _, unit := range units {
+				in.ahead = append(in.ahead, slices.Clone(unit.Stmts))
+			}
 		}
-		for _, unit := range units {
-			in.ahead = append(in.ahead, slices.Clone(unit.Stmts))
+		if errors.Is(in.lines.err, io.EOF) && in.hasEnded {
+			in.ahead = append(in.ahead, in.reader.End().Stmts)
 		}
 	}
 	if len(in.ahead) == 0 {
@@ -115,26 +121,24 @@ func (in *statementReader) next() ([]lang.Statement, bool) {
 	return first, true
 }
 
-// lacksFinalResult reports whether a later line of a saved run may say that st was refused.
-func lacksFinalResult(st lang.Statement) bool {
-	return st.IsSaved && lang.RefusalOf(st).IsPending()
-}
-
-// readLine reads a line, and returns the units that it completes.
-func (in *statementReader) readLine() []input.Unit {
+// readLines reads a line, and returns the lines that are ready to be parsed. Those of a saved run may have to
+// wait for a later one.
+func (in *statementReader) readLines() []string {
 	line, more := in.lines.next()
 	if !more {
 		in.hasEnded = true
-		if !errors.Is(in.lines.err, io.EOF) {
-			return nil
-		}
-		return []input.Unit{in.reader.End()}
+		return in.migrator.End()
 	}
 	if !in.hasStarted {
 		in.hasStarted = true
 		line = bytes.TrimPrefix(line, []byte("\ufeff"))
 	}
-	units := in.reader.Add(string(line))
+	return in.migrator.Add(string(line))
+}
+
+// parse returns the units that line completes.
+func (in *statementReader) parse(line string) []input.Unit {
+	units := in.reader.Add(line)
 	for _, unit := range units {
 		if slices.ContainsFunc(unit.Stmts, isA[lang.Savepoint]) {
 			// ROLLBACK is a whole statement, but from now on the next line may continue it with TO SAVEPOINT s.

@@ -65,26 +65,6 @@ func TestLessons(t *testing.T) {
 	}
 }
 
-// TestSavedRuns replays the runs in testdata/saved, which SAVE of the release in their name has written.
-// They use every inspection statement, with and without an answer. Never edit or regenerate them.
-func TestSavedRuns(t *testing.T) {
-	for _, path := range scriptPaths(t, "internal/e2e/testdata/saved") {
-		t.Run(filepath.Base(path), func(t *testing.T) {
-			src, err := os.ReadFile(path)
-			if err != nil {
-				t.Fatal(err)
-			}
-			run(t, repl.Options{Names: []string{path}}, "").checkFailures(t, nil)
-			run(t, repl.Options{}, "\ufeff"+strings.ReplaceAll(string(src), "\n", "\r\n")).checkFailures(t, nil)
-
-			again := filepath.Join(t.TempDir(), "again.kv")
-			script := fmt.Sprintf("SOURCE %q\nADVANCE 1s\nBACK\nSAVE %q\n", path, again)
-			run(t, repl.Options{}, script).checkFailures(t, nil)
-			run(t, repl.Options{Names: []string{again}}, "").checkFailures(t, nil)
-		})
-	}
-}
-
 // testScript runs the checks of TestScripts on one script in the current directory. It compares
 // repeated runs and input modes only if everyMode is set.
 func testScript(t *testing.T, file string, everyMode bool) {

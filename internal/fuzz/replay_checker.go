@@ -1,6 +1,7 @@
 package fuzz
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"maps"
@@ -93,12 +94,14 @@ func (c *replayChecker) checkBack(sim *simulation, name string) {
 	}
 }
 
-// checkSave runs the script that SAVE has just written.
+// checkSave runs the script that SAVE has just written. It leaves out the header, so that the script is not
+// migrated: refused statements must be refused again, and every count must be the same.
 func (c *replayChecker) checkSave(sim *simulation) {
 	sim.covered[covSaveReplayed]++
 	isWaiting := func(c session.ClientView) bool { return c.Waits != nil }
 	sim.covered.countIf(covSaveWhileWaiting, slices.ContainsFunc(sim.sessions.Clients(), isWaiting))
-	stmts, syntaxErrs := lang.ParseFile("run.kv", sim.written)
+	script := bytes.TrimPrefix(sim.written, []byte(lang.SaveHeader("")))
+	stmts, syntaxErrs := lang.ParseFile("run.kv", script)
 	if len(syntaxErrs) > 0 {
 		sim.fail(saveDiffers, "the saved script does not parse: %v", syntaxErrs[0])
 		return

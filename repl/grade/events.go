@@ -47,8 +47,7 @@ type cells = [numColumns]string
 
 type event struct {
 	cells
-	seq       uint64 // of the trace event that it comes from, or follows
-	isOmitted bool   // finish removes it; until then, indexes into the log must stay valid
+	seq uint64 // of the trace event that it comes from, or follows
 }
 
 // String formats the event in the syntax of a pattern.
@@ -132,18 +131,6 @@ func (l *eventLog) record(sess *session.Sessions, r *session.Result) {
 		}
 	}
 	l.add(l.seq, c)
-}
-
-// omit is like record, but leaves out r and what its transaction has done since the previous result.
-func (l *eventLog) omit(sess *session.Sessions, r *session.Result) {
-	if l == nil {
-		return
-	}
-	from := len(l.events)
-	l.readTrace(sess.Cluster())
-	for i := from; i < len(l.events); i++ {
-		l.events[i].isOmitted = r.Txn != "" && l.events[i].cells[colTxn] == r.Txn
-	}
 }
 
 // recordMode notes the mode of the session's open transaction, if it has one.
@@ -271,7 +258,6 @@ func (l *eventLog) finish(sess *session.Sessions) {
 			}
 		}
 	}
-	l.events = slices.DeleteFunc(l.events, func(e event) bool { return e.isOmitted })
 	slices.SortStableFunc(l.events, func(a, b event) int { return cmp.Compare(a.seq, b.seq) })
 	for i := range l.events {
 		c := &l.events[i].cells

@@ -33,9 +33,6 @@ func (res Result) note() string {
 	} else if res.IsEmpty {
 		notes = append(notes, "it has no statement")
 	}
-	if res.NumForced > 0 {
-		notes = append(notes, phrase.Count(res.NumForced, "forced refusal"))
-	}
 	if n := len(res.taskWarnings()); n > 0 {
 		notes = append(notes, phrase.Count(n, "warning"))
 	}
@@ -44,13 +41,13 @@ func (res Result) note() string {
 
 func (res Result) bestOf() string { return fmt.Sprintf("the best of %d scripts", res.NumScripts) }
 
-// errorLines lists the errors of the submission, its forced refusals, and the warnings of the tasks.
+// errorLines lists the errors of the submission and the warnings of the tasks.
 func (res Result) errorLines() []string {
 	lines := slices.Clone(res.Errors)
 	if more := res.NumErrors - len(res.Errors); more > 0 {
 		lines = append(lines, fmt.Sprintf("and %d more", more))
 	}
-	return slices.Concat(lines, res.Warnings, res.taskWarnings())
+	return slices.Concat(lines, res.taskWarnings())
 }
 
 // table is the format for people.

@@ -81,7 +81,6 @@ func ParseRubric(file string, src []byte) (*Rubric, error) {
 		for task+1 < len(r.Tasks) && r.Tasks[task+1].line < st.Pos.Line {
 			task++
 		}
-		st.IsSaved = false // a rubric that began as a saved run must still be met exactly
 		_, isQuit := st.Node.(lang.Quit)
 		_, isBack := st.Node.(lang.Back)
 		switch {
@@ -117,7 +116,7 @@ func ParseRubric(file string, src []byte) (*Rubric, error) {
 // script returns the rubric with EXPECT in place of the keywords that only a rubric has, and
 // records those in r.kinds.
 func (r *Rubric) script() []byte {
-	lines := splitLines(r.Source)
+	lines := r.linesWithMigratedSetup()
 	for i, line := range lines {
 		if m := patternKeyword().FindStringSubmatch(line); m != nil {
 			r.kinds[i+1] = strings.ToUpper(strings.Join(strings.Fields(m[1]), " "))
@@ -125,6 +124,19 @@ func (r *Rubric) script() []byte {
 		}
 	}
 	return []byte(strings.Join(lines, "\n"))
+}
+
+// linesWithMigratedSetup returns the lines of the rubric. If it began as a saved run, its set-up is migrated. The
+// header of SAVE is removed, because the tasks must be met exactly.
+func (r *Rubric) linesWithMigratedSetup() []string {
+	lines := splitLines(r.Source)
+	isMarker := func(line string) bool { return submissionMarker().MatchString(plainText(line)) }
+	setup := lines[:max(0, slices.IndexFunc(lines, isMarker))]
+	copy(setup, strings.Split(lang.Migrate(strings.Join(setup, "\n")), "\n"))
+	if header := slices.Index(setup, lang.SaveHeader("")); header >= 0 {
+		setup[header] = ""
+	}
+	return lines
 }
 
 // readPatterns parses the EVENT, NO EVENT and NO ROW lines of a task.

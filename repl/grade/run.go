@@ -31,9 +31,6 @@ type Result struct {
 	Errors []string     // the first errors of the submission's lines
 	// NumErrors counts all such errors.
 	NumErrors int
-	// NumForced counts the refusals that a saved run has forced, and Warnings describes the first.
-	NumForced int
-	Warnings  []string
 	// NumScripts counts the scripts that the student has handed in, of which File is the best.
 	NumScripts int
 	IsEmpty    bool // the script has no statement of the student
@@ -86,7 +83,6 @@ type attempt struct {
 	readFile func(string) ([]byte, error) // the rubric's access to files, or the submission's
 	result   Result
 	log      *eventLog // nil unless the rubric needs it
-	forced   *forcedRefusals
 
 	errors    []string       // of the submission's lines; "" for one that it expected
 	lastError map[string]int // the index in errors of each session's last result, if that failed
@@ -95,7 +91,6 @@ type attempt struct {
 // start prepares the run of a submission.
 func (r *Rubric) start(config session.Config) (a *attempt, err error) {
 	a = &attempt{rubric: r, config: config, readFile: session.ReadScript, lastError: map[string]int{}}
-	a.forced = newForcedRefusals()
 	config.ReadFile = func(path string) ([]byte, error) { return a.readFile(path) }
 	config.WriteFile = func(string, []byte) error {
 		return errors.New("no file is written during grading")
@@ -148,8 +143,6 @@ func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, 
 	}
 	errs := slices.DeleteFunc(a.errors, func(text string) bool { return text == "" })
 	a.result.Errors, a.result.NumErrors = errs[:min(len(errs), maxErrors)], len(errs)
-	a.result.NumForced = a.forced.count
-	a.result.Warnings = a.forced.warnings
 	a.readFile = session.ReadScript
 	a.sess.SetPolicy(session.KeepGoing)
 	a.runTask(Task{stmts: a.rubric.prologue}) // it earns no points, so its outcome is ignored
@@ -235,11 +228,7 @@ func (a *attempt) runLine(stmts []lang.Statement) {
 // tests the session's last result, so the error stands once another statement has replaced that
 // result.
 func (a *attempt) trackError(r *session.Result) {
-	if a.forced.track(r) {
-		a.log.omit(a.sess, r)
-	} else {
-		a.log.record(a.sess, r)
-	}
+	a.log.record(a.sess, r)
 	_, isExpectation := r.Stmt.(lang.Expect)
 	last, hasFailed := a.lastError[r.Session]
 	switch {
@@ -297,10 +286,6 @@ func (a *attempt) runTask(t Task) TaskResult {
 			if mustSucceed && r.Error != nil {
 				fail(r.Error.Message)
 			}
-			if isExpectation && a.forced.isLatest[r.Session] {
-				fail("the error is one that the saved run has forced.")
-			}
-			a.forced.forgetReplaced(r)
 			outcome.addLimitsOfCheck(r)
 			if !r.Resumed && r.By == "" && !lang.RowOf(r.Stmt).Does.Has(trait.KeepsLastResult) {
 				last = *r

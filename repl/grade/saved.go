@@ -14,9 +14,10 @@ import (
 // SAVE writes a script that runs on its own: it starts with CLUSTER, and repeats the set-up. The
 // grader has already run the set-up, so it skips those lines of a submission.
 
-// withoutSetup returns src with an empty line for each that repeats the set-up. It changes nothing
+// withoutSetup returns src, migrated, with an empty line for each that repeats the set-up. It skips nothing
 // unless src starts with CLUSTER and has the whole set-up, as SAVE writes it or as the rubric does.
 func (r *Rubric) withoutSetup(config session.Config, src []byte) []byte {
+	src = []byte(lang.Migrate(string(src)))
 	text := splitLines(src)
 	lines := make([][]lang.Statement, len(text)) // the statements that end in each line
 	var reader input.Reader

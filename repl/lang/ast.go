@@ -32,8 +32,6 @@ type Statement struct {
 	// canonical caches the canonical text. The parser sets it when the source is already canonical,
 	// as most lines of a long script are. To change Node, build a new Statement.
 	canonical string
-
-	refusalField // counts only if IsSaved is set
 }
 
 // KeepText caches the canonical text, for callers that run the statement many times.

@@ -74,19 +74,17 @@ type lexer struct {
 	postgres    bool // SET dialect postgres is in effect
 	hasSQLGaps  bool // up to the end of the statement, comments and line breaks are white space
 
-	src            string
-	i              int
-	pos            Pos
-	stmtStart      int             // the offset of the statement's first word
-	stmtPos        Pos             // the position of that word
-	atStmtStart    bool            // the next word starts a statement
-	afterSay       bool            // the previous word was SAY
-	afterSchedule  bool            // the previous word was SCHEDULE or PLAY
-	inAfterDelay   bool            // the next word is the delay of AFTER
-	legacy         bool            // the script starts with legacySaveHeader
-	openSQL        unterminatedSQL // the SQL statement that src ended in, if any
-	bodyEnd        int             // the last line for which parse.LineHasBody holds, or 0
-	unicodeSpaceAt Pos             // the first Unicode space that was skipped as white space
+	src           string
+	i             int
+	pos           Pos
+	stmtStart     int             // the offset of the statement's first word
+	stmtPos       Pos             // the position of that word
+	atStmtStart   bool            // the next word starts a statement
+	afterSay      bool            // the previous word was SAY
+	afterSchedule bool            // the previous word was SCHEDULE or PLAY
+	inAfterDelay  bool            // the next word is the delay of AFTER
+	openSQL       unterminatedSQL // the SQL statement that src ended in, if any
+	bodyEnd       int             // the last line for which parse.LineHasBody holds, or 0
 }
 
 // next stores the next token in t, which must be zero. At the end of the line it yields kEnd
@@ -165,14 +163,10 @@ func (l *lexer) spaceLen() int {
 		return 1
 	case l.hasSQLGaps:
 		return parse.GapLen(l.src[l.i:])
-	case l.legacy || l.src[l.i] < utf8.RuneSelf:
+	case l.src[l.i] < utf8.RuneSelf:
 		return 0
 	}
-	n := kvtext.UnicodeSpaceLen(l.src[l.i:])
-	if n > 0 && l.unicodeSpaceAt == (Pos{}) {
-		l.unicodeSpaceAt = l.pos
-	}
-	return n
+	return kvtext.UnicodeSpaceLen(l.src[l.i:])
 }
 
 // atWordEnd reports whether a word ends at the current position.
@@ -214,7 +208,7 @@ func (l *lexer) word(t *token) {
 			l.pair(t)
 		}
 	} else {
-		if !l.legacy && l.src[l.i] >= utf8.RuneSelf {
+		if l.src[l.i] >= utf8.RuneSelf {
 			if quote := kvtext.CurlyQuote(l.src[l.i:]); quote != "" {
 				t.fail(l.pos, `%s is not a quote character: use " or '`, quote)
 			}

@@ -1,12 +1,9 @@
 package lang
 
 import (
-	"reflect"
 	"slices"
 	"strings"
 
-	"conclave/repl/lang/trait"
-	"conclave/repl/lang/warning"
 	"conclave/util/text/kvtext"
 	"conclave/util/text/lazy"
 )
@@ -14,10 +11,6 @@ import (
 // This file handles input that only looks like the language: no-break spaces, curly quotes,
 // full-width letters and a pasted prompt. Unambiguous input is accepted. Anything else is an error
 // that says what to write, or gets a warning (typos.go).
-
-// legacySaveHeader is the first line of scripts written by the first releases of SAVE, which did not quote
-// words that contain curly quotes or Unicode spaces. It is a file format and must not change.
-const legacySaveHeader = "# A run of conclave, saved: each statement with what it answered."
 
 // toASCII replaces full-width characters, dashes and arrows with their ASCII equivalents.
 func toASCII(word string) string {
@@ -78,30 +71,6 @@ func (p *Parser) rejectPastedOutput(out []Statement, line string, lineNo int) {
 	p.fail(Pos{lineNo, 1}, "this looks like pasted output: delete the line, "+
 		"or start it with #")
 	p.errs[0].Answer = clip(strings.Join(strings.Fields(line), " "))
-}
-
-// reparseWithUnicodeSpaces parses a script line again with Unicode spaces as word characters, and
-// reports whether that succeeded. If so, it replaces the first parse, because existing scripts rely
-// on that reading. Each statement whose meaning differs between the two readings gets a warning.
-func (p *Parser) reparseWithUnicodeSpaces(out []Statement, line string, lineNo int) bool {
-	other := Parser{legacy: true, correctionDepth: p.correctionDepth}
-	stmts, errs := other.parseText(nil, line, lineNo)
-	if len(errs) > 0 {
-		return false
-	}
-	for i := range stmts {
-		k := len(out) + i
-		if k >= len(p.out) || !reflect.DeepEqual(stmts[i].Node, p.out[k].Node) {
-			var fix *warning.Fix
-			if len(p.errs) == 0 && k < len(p.out) {
-				fix = warning.Next(p.out[k].Canonical())
-				fix.Undoes = !RowOf(stmts[i].Node).Does.Has(trait.Inspects)
-			}
-			stmts[i].setTypo(warning.UnicodeSpace().WithFix(fix))
-		}
-	}
-	p.out, p.errs = append(out, stmts...), nil
-	return true
 }
 
 // isWriteKeyword reports whether t starts a write statement.

@@ -5,16 +5,14 @@ import (
 	"testing"
 )
 
-// TestLookalikesInScripts checks that a Unicode space in a script is part of its word if the line
-// parses that way, with a warning, and that legacy SAVE files can have bare curly quotes.
+// TestLookalikesInScripts checks that a Unicode space separates words, except in a saved run of format 0.
 func TestLookalikesInScripts(t *testing.T) {
-	const warning = " (a Unicode space is part of a word here: quote it, or type a space)"
 	for _, c := range []struct{ src, want string }{
 		{"PUT\u00a0bob 10", "PUT bob 10"},
-		{"SCAN a\u00a0b", "SCAN \"a\u00a0b\"" + warning},
-		{"GET a\u200b; GET b", "GET \"a\u200b\"" + warning + " ~ GET b"},
+		{"SCAN a\u00a0b", "SCAN a b"},
+		{"GET a\u200b; GET b", "GET a ~ GET b"},
 		{"SCAN\t'a\u00a0b'\u00a0", "SCAN \"a\u00a0b\""},
-		{legacySaveHeader + "\nPUT a\u00a0b 1 => OK\nGET \u201cx\u201d", "PUT \"a\u00a0b\" 1 ~ " +
+		{format0Header + "\nPUT a\u00a0b 1 => OK\nGET \u201cx\u201d", "PUT \"a\u00a0b\" 1 ~ " +
 			"EXPECT OK ~ GET \"\u201cx\u201d\""},
 		{"GET \u201cx\u201d", "\u201c is not a quote character: use \" or '"},
 		{"kv> PUT bob 1\nok            T1 committed", "this looks like pasted output: " +

@@ -1,29 +1,359 @@
 package lang
 
 import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 
+	"conclave/engine/errcode"
+	"conclave/repl/lang/trait"
+	"conclave/sql/parse"
+	"conclave/util/text/kvtext"
 	"conclave/util/text/lazy"
 )
 
-// saveHeader matches the comment with which SAVE begins a script, in the wording of each version.
-var saveHeader = lazy.Regexp(
-	`^# A (saved conclave run( on .+)?|run of conclave( on .+)?, saved): each statement (with|and) `)
+// A saved run is stored data. This file alone adapts it to the running version, by rewriting its text as it is
+// loaded. Each line keeps its number. First the steps in formatSteps bring a line to the current format. Then two
+// rules apply to every format, because features and reports grow without a change of format:
+//
+//	TRACE => ROWS 833                   TRACE => OK
+//	SELECT gcd(4, 6) => ERROR SYNTAX    SELECT omitted() => ERROR SYNTAX; SAY Refused when ...
+//
+// Any other result that has changed is a difference, which the replay reports.
 
-func isSaveHeader(line string) bool {
-	line = strings.TrimLeft(line, bom+" \t")
-	return strings.HasPrefix(line, "# A ") && saveHeader().MatchString(line)
+// formatSteps[n] rewrites a line of format n as one of format n+1. To change the format, append a step.
+var formatSteps = [...]func(line string) string{
+	0: quoteWords,
+	1: markRefusedSetting,
 }
 
-// SAVE in version 0.1 wrote two kinds of line that the current language reads differently.
+// saveFormat is the format that SAVE writes.
+const saveFormat = len(formatSteps)
+
+// SaveHeader returns the comment with which SAVE begins a script. store names the external store of the run, or is "".
+func SaveHeader(store string) string {
+	if store != "" {
+		store = " on " + store
+	}
+	return fmt.Sprintf("# A saved conclave run%s: each statement with its result. Format %d.", store, saveFormat)
+}
+
+// format0Header is the header of format 0. Any other header without a number is one of format 1.
+const format0Header = "# A run of conclave, saved: each statement with what it answered."
+
+var saveHeader = lazy.Regexp(
+	`^# A (?:saved conclave run(?: on .+)?|run of conclave(?: on .+)?, saved): each statement (?:with|and) ` +
+		`(?:.*\bFormat (\d+))?`)
+
+// formatOf returns the format that line names, if it is a header of SAVE.
+func formatOf(line string) (format int, isHeader bool) {
+	line = strings.Trim(line, bom+" \t\r\n")
+	if !strings.HasPrefix(line, "# A ") {
+		return 0, false
+	}
+	match := saveHeader().FindStringSubmatch(line)
+	switch {
+	case match == nil:
+		return 0, false
+	case line == format0Header:
+		return 0, true
+	case match[1] == "":
+		return 1, true
+	}
+	format, _ = strconv.Atoi(match[1]) // a number that is too large gives the largest int
+	return format, true
+}
+
+// readHeader notes whether line, which precedes the first statement, is a header of SAVE. It returns an error if
+// the format is unknown.
+func (p *Parser) readHeader(line string, lineNo int) *Error {
+	format, isHeader := formatOf(line)
+	if format > saveFormat {
+		return &Error{Pos: Pos{lineNo, 1}, Code: errcode.Unsupported, Message: fmt.Sprintf(
+			"this run was saved in format %d, but this version reads formats up to %d: "+
+				"open it with a newer conclave", format, saveFormat)}
+	}
+	p.isSaved = p.isSaved || isHeader
+	return nil
+}
+
+// reduceToFirstError makes a line of a saved run that does not parse one difference: of the statements from index
+// first on, only the first invalid one remains.
+func (p *Parser) reduceToFirstError(first int) {
+	e := p.errs[0]
+	p.errs = p.errs[:1]
+	p.out = append(p.out[:first], Statement{Pos: e.Pos, Session: e.Session, IsSaved: true, Node: Invalid{e}})
+}
+
+// Migrate adapts a script that SAVE has written to this version, and returns any other script unchanged. ParseFile
+// calls it. A caller that passes a script to a Parser must call it first, or use a Migrator.
+func Migrate(script string) string {
+	var m Migrator
+	var lines []string
+	for line := range strings.SplitSeq(script, "\n") {
+		lines = append(lines, m.Add(line)...)
+		if m.isOtherScript() {
+			return script
+		}
+	}
+	return strings.Join(append(lines, m.End()...), "\n")
+}
+
+// Migrator is Migrate for a script that arrives line by line. The zero value is at the start of a script.
+type Migrator struct {
+	parser  Parser
+	lineNo  int
+	format  int
+	current string // the session of the latest USE
+	// hasSettingDefault is set once a run of format 1 has given a column a default that calls current_setting.
+	hasSettingDefault bool
+
+	// held has the lines that have not been returned. They begin with the oldest statement in waiting.
+	held []string
+	// waiting has, by session, the SQL statement that waits. SAVE writes its final result, which may be a
+	// refusal, as an EXPECT on a later line.
+	waiting map[string]waitingStatement
+}
+
+type waitingStatement struct {
+	Statement
+	index int // of its line in Migrator.held
+}
+
+// isOtherScript reports whether the script has turned out not to be a saved run.
+func (m *Migrator) isOtherScript() bool { return m.parser.hasStatement && !m.parser.isSaved }
+
+// Add takes the next line, and returns the lines that are ready. They are valid until the next call.
+func (m *Migrator) Add(line string) []string {
+	m.held = append(m.held, line)
+	if !m.isOtherScript() {
+		m.migrate(&m.held[len(m.held)-1])
+	}
+	if len(m.waiting) > 0 {
+		return nil
+	}
+	return m.End()
+}
+
+// End returns the lines that remain at the end of the script.
+func (m *Migrator) End() []string {
+	ready := m.held
+	m.held = m.held[:0]
+	return ready
+}
+
+// migrate rewrites the latest line.
+func (m *Migrator) migrate(line *string) {
+	m.lineNo++
+	if m.format > saveFormat {
+		*line = "" // the header is an error, and nothing after it may run
+		return
+	}
+	if format, isHeader := formatOf(*line); isHeader && !m.parser.hasStatement {
+		m.format = format
+		if format <= saveFormat {
+			*line = SaveHeader("")
+		}
+	} else if m.parser.isSaved {
+		for _, step := range formatSteps[m.format:] {
+			*line = step(*line)
+		}
+	}
+	m.parser.keepsWholeLine = true
+	stmts, _ := m.parser.Line(nil, *line, m.lineNo)
+	if m.parser.isSaved {
+		m.adapt(line, slices.DeleteFunc(stmts, func(st Statement) bool { return st.Pos.Line != m.lineNo }))
+	}
+}
+
+// adapt applies the rules for every format to a line with the given statements. SAVE writes one statement on a
+// line, with at most one expectation.
+func (m *Migrator) adapt(line *string, stmts []Statement) {
+	if len(stmts) == 0 {
+		return
+	}
+	st, last := stmts[0], stmts[len(stmts)-1]
+	if use, isUse := st.Node.(Use); isUse {
+		m.current = use.Session
+	}
+	session := cmp.Or(st.Session, m.current, "main")
+	expected := soleExpectation(last.Node)
+	refusal := refusalCode(expected, *line)
+	_, countsRows := expected.(ExpectRows)
+	isFinalResult := len(stmts) == 1 && expected != nil
+	hasOwnResult := len(stmts) == 2 && last.Arrow
+	switch {
+	case isFinalResult:
+		if waiter, isWaiting := m.waiting[session]; isWaiting && refusal != "" {
+			m.held[waiter.index] = standInLine(waiter.Statement, m.held[waiter.index])
+			*line = ""
+		}
+		delete(m.waiting, session)
+	case !hasOwnResult:
+	case countsRows && isGrowingReport(st.Node):
+		*line = withoutExpectation(*line) + " => OK"
+	case refusal == errcode.Unsupported && m.hasSettingDefault && isInsert(st.Node):
+		*line = failingInsert(*line)
+	case refusal != "" && needsStandIn(st.Node, refusal):
+		*line = standInLine(st, *line)
+	case expected == Expectation(WordWaiting) && TreeOf(st.Node) != nil:
+		if m.waiting == nil {
+			m.waiting = map[string]waitingStatement{}
+		}
+		m.waiting[session] = waitingStatement{st, len(m.held) - 1}
+	case m.format == 1 && expected == Expectation(WordOK) && strings.Contains(*line, " DEFAULT current_setting("):
+		m.hasSettingDefault = true
+	}
+}
+
+// soleExpectation returns the alternative of an EXPECT that has exactly one, or nil.
+func soleExpectation(st Stmt) Expectation {
+	if expect, _ := st.(Expect); len(expect.Alternatives) == 1 {
+		return expect.Alternatives[0]
+	}
+	return nil
+}
+
+// withoutExpectation returns the text of a line before its last arrow.
+func withoutExpectation(line string) string {
+	return strings.TrimSpace(line[:strings.LastIndex(line, "=>")])
+}
+
+// isGrowingReport reports whether the number of rows of st depends on the version as much as on the run.
+func isGrowingReport(st Stmt) bool {
+	switch st.(type) {
+	case Trace, Wal, Show, Stats:
+		return true
+	}
+	return false
+}
+
+// RefusalComment ends the line of a saved refusal with the code TYPE, which has other meanings too.
+const RefusalComment = "# not supported"
+
+// refusalCode returns the error code that a line expects if that means "unknown or unsupported", or else "".
+func refusalCode(expected Expectation, line string) string {
+	code, _ := expected.(ExpectError)
+	switch code {
+	case errcode.Syntax, errcode.Unsupported, errcode.NoSuchPoint:
+		return string(code)
+	case errcode.Type:
+		if strings.HasSuffix(strings.TrimSpace(line), RefusalComment) {
+			return string(code)
+		}
+	}
+	return ""
+}
+
+// needsStandIn reports whether SAVE can have recorded a refusal of st with the given code, and st could change the
+// rest of the run if it were accepted. A COMMIT keeps its place, because it ends its transaction even if it fails.
+func needsStandIn(st Stmt, code string) bool {
+	switch st := st.(type) {
+	case Invalid:
+		return true
+	case Back:
+		return false
+	case Import: // SAVE writes an IMPORT that has failed with the contents of its file
+		return st.HasData
+	case Kill, KillLeader, Break:
+		return code == errcode.NoSuchPoint || code == errcode.Unsupported
+	case After:
+		return code == errcode.Syntax || code == errcode.Unsupported
+	}
+	if TreeOf(st) != nil {
+		return code != errcode.NoSuchPoint
+	}
+	const others = trait.Inspects | trait.Unsaved | trait.ReplacesCluster | trait.Ends
+	return code == errcode.Unsupported && !RowOf(st).Does.Has(others)
+}
+
+// StandIn takes the place of a statement that has failed, and that a script cannot repeat. It fails with SYNTAX
+// before it reaches the store. In the postgres dialect, that aborts an open transaction.
+const StandIn = "EXPLAIN EXECUTE omitted"
+
+// autocommitStandIn is like StandIn, but outside a transaction it uses a transaction ID, as a refused query has.
+// Later statements name transactions by their IDs.
+const autocommitStandIn = "SELECT omitted()"
+
+// standInFor returns the statement that fails with the effects of a refusal of st, or "" if that has none.
+func standInFor(st Stmt) string {
+	if bad, isInvalid := st.(Invalid); isInvalid && bad.Err.InSQL {
+		return autocommitStandIn
+	}
+	tree := TreeOf(st)
+	switch {
+	case tree == nil && !RowOf(st).Does.Has(trait.Transactional):
+		return ""
+	case tree == nil || tree.Explain:
+		return StandIn
+	case parse.IsUtility(tree.Kind) && tree.Kind != parse.Declare:
+		return StandIn
+	}
+	return autocommitStandIn
+}
+
+// standInLine returns what replaces the line of the refused statement st. Its SAY shows the statement to the user.
+func standInLine(st Statement, line string) string {
+	if text := st.Canonical(); text == StandIn || text == autocommitStandIn {
+		return line
+	}
+	replacement := "SAY Refused when this run was saved, and not run: " + withoutExpectation(line)
+	if standIn := standInFor(st.Node); standIn != "" {
+		replacement = standIn + " => ERROR SYNTAX; " + replacement
+	}
+	if st.Session != "" {
+		return st.Session + ": " + replacement
+	}
+	return replacement
+}
+
+func isInsert(st Stmt) bool {
+	tree := TreeOf(st)
+	return tree != nil && tree.Kind == parse.Insert && !tree.Explain
+}
+
+// failingInsert returns the line of a refused INSERT, changed so that it fails after it has computed its first row.
+// Format 1 may record that current_setting was refused in a column's default. The row had drawn its SERIAL values
+// by then, which a stand-in would not, and the IDs of all later rows depend on that.
+func failingInsert(line string) string {
+	const failure = "1 / (0 * txid_current()) => ERROR TYPE | ERROR UNSUPPORTED"
+	insert := withoutExpectation(line)
+	if strings.Contains(insert, " RETURNING ") {
+		return insert + ", " + failure
+	}
+	return insert + " RETURNING " + failure
+}
+
 var (
-	savedCount = lazy.Regexp(`^((?:\S+: )?(?:SHOW|STATS)) => ROWS \d+$`)
-	savedScan  = lazy.Regexp(`^((?:\S+: )?SCAN (?:PREFIX )?)((?i:for))( |$)`)
+	format0Say  = lazy.Regexp(`^(?:\S+: )?(?:SAY |#)`)
+	format0Word = lazy.Regexp(`"(?:\\.|[^"\\])*"|[^\s"=]+`)
+	format0Scan = lazy.Regexp(`^((?:\S+: )?SCAN (?:PREFIX )?)((?i:for))( |$)`)
 )
 
-// migrateLine rewrites a line of a script saved by version 0.1, so that it keeps its meaning. It
-// drops the row count expected of SHOW and STATS, which now list more settings and counters, and
-// quotes the key `for` in a SCAN, where it is now a keyword.
-func migrateLine(line string) string {
-	return savedScan().ReplaceAllString(savedCount().ReplaceAllString(line, "$1 => OK"), `$1"$2"$3`)
+// quoteWords quotes what format 0 has left bare: words with Unicode spaces or curly quotes, and the key `for` in a
+// SCAN, where it is a keyword.
+func quoteWords(line string) string {
+	if format0Say().MatchString(line) {
+		return line
+	}
+	line = format0Word().ReplaceAllStringFunc(line, func(word string) string {
+		if word[0] == '"' || kvtext.ClassesOf(word)&kvtext.NotPlainASCII == 0 {
+			return word
+		}
+		return Quote(word)
+	})
+	return format0Scan().ReplaceAllString(line, `$1"$2"$3`)
+}
+
+var unmarkedRefusal = lazy.Regexp(`(?i)^(\S+: )?(CREATE|ALTER) .*current_setting *\([^()]*,.* => ERROR TYPE\s*$`)
+
+// markRefusedSetting adds RefusalComment to a refusal that format 1 may have without it: current_setting with two
+// arguments, in a schema.
+func markRefusedSetting(line string) string {
+	if strings.Contains(line, "=> ERROR TYPE") && unmarkedRefusal().MatchString(line) {
+		return strings.TrimSpace(line) + " " + RefusalComment
+	}
+	return line
 }

@@ -20,6 +20,9 @@ const maxErrors = 1000
 
 // ParseFile parses a whole script. If any statement is invalid, it returns no statements and one
 // error per invalid statement. name is used only in errors. src is UTF-8 or UTF-16.
+//
+// A script that SAVE wrote is migrated first. A line of it that does not parse is no error here: it
+// becomes an Invalid, which fails when it is run.
 func ParseFile(name string, src []byte) ([]Statement, []*Error) {
 	src = bytes.TrimPrefix(textfile.Decode(src), []byte(bom))
 	var all []Statement
@@ -28,7 +31,7 @@ func ParseFile(name string, src []byte) ([]Statement, []*Error) {
 		errs = []*Error{{Pos: Pos{1, 1}, Code: CodeSyntax, Message: why}}
 		src = nil
 	}
-	text, more := string(src), 0
+	text, more := Migrate(string(src)), 0
 	p := Parser{isFile: true}
 	for no := 1; text != ""; no++ {
 		var line string
@@ -38,6 +41,9 @@ func ParseFile(name string, src []byte) ([]Statement, []*Error) {
 			var last []*Error
 			stmts, last = p.End(stmts)
 			bad = append(bad, last...)
+		}
+		if p.isSaved {
+			bad = nil
 		}
 		if len(errs)+len(bad) > maxErrors {
 			keep := maxErrors - len(errs)
@@ -85,14 +91,13 @@ type Parser struct {
 	session         string        // the session prefix in effect
 	pending         *pendingLines // nil unless a SQL statement continues on the next line
 	commentSessions commentSessions
-	refusals        refusalMarker
 	correctionDepth int // the number of corrections that the text has had; see reparse
 	bodyEnd         int // see ParserStatus
 
 	isFile          bool // ParseFile is parsing
 	mayContinue     bool // Line is parsing
 	postgres        bool // SET dialect postgres has been parsed
-	legacy          bool // the first line was legacySaveHeader
+	keepsWholeLine  bool // a Migrator is parsing, which needs the expectation of an invalid statement
 	isSaved         bool // a header of SAVE has preceded the first statement
 	hasStatement    bool // a statement has been parsed
 	pasted          bool // an earlier line started with a pasted prompt
@@ -118,14 +123,13 @@ func (p *Parser) parseText(out []Statement, line string, lineNo int) ([]Statemen
 	if size := cap(p.toks); size == 0 || size > maxRetainedTokens {
 		p.toks = make([]token, 0, 8)
 	}
-	p.legacy = p.legacy || lineNo == 1 && line == legacySaveHeader
-	if !p.hasStatement && isSaveHeader(line) {
-		p.isSaved = true
+	if !p.hasStatement {
+		if e := p.readHeader(line, lineNo); e != nil {
+			p.lex = lexer{}
+			return append(out, Statement{Pos: e.Pos, Node: Invalid{e}}), []*Error{e}
+		}
 	}
-	if p.legacy {
-		line = migrateLine(line)
-	}
-	p.lex = lexer{src: line, pos: Pos{Line: lineNo, Col: 1}, atStmtStart: true, legacy: p.legacy}
+	p.lex = lexer{src: line, pos: Pos{Line: lineNo, Col: 1}, atStmtStart: true}
 	p.lex.mayContinue, p.lex.postgres = p.mayContinue, p.postgres
 	p.session, p.out, p.errs, p.prompted = "", out, nil, false
 	for p.statement() {
@@ -134,9 +138,6 @@ func (p *Parser) parseText(out []Statement, line string, lineNo int) ([]Statemen
 		p.bodyEnd = p.lex.bodyEnd
 	}
 	markFollowed(p.out[len(out):])
-	if p.isSaved {
-		p.refusals.markLine(p.out[len(out):], line)
-	}
 	for _, st := range p.out[len(out):] {
 		if set, is := st.Node.(Set); is && set.Name == "dialect" {
 			p.postgres = set.Word == "postgres"
@@ -145,34 +146,41 @@ func (p *Parser) parseText(out []Statement, line string, lineNo int) ([]Statemen
 	if end := &p.toks[len(p.toks)-1]; strings.HasPrefix(end.text, "--") {
 		p.commentSessions.assign(p.out[len(out):], line, end.text)
 	}
-	switch {
-	case p.lex.unicodeSpaceAt != (Pos{}) && !p.Typed &&
-		p.reparseWithUnicodeSpaces(out, line, lineNo):
-	case len(p.errs) > 0 && p.mayBeOutput():
-		p.rejectPastedOutput(out, line, lineNo)
-	case len(p.errs) > 0 && p.followsSchedule && notation.BeginsWithStep(line):
-		p.out, p.errs = out, nil
-		p.fail(Pos{lineNo, 1}, p.afterSchedule(splitSchedule, straySteps))
-	case len(p.errs) > 0 && p.followsSchedule && isSentence(line, p.out[len(out):]):
-		p.out, p.errs = out, nil
-		p.fail(Pos{lineNo, 1}, p.afterSchedule(sentenceAfterSchedule, straySentence))
-	case len(p.errs) > 0 && isBareSchedule(line, p.out[len(out):]):
-		p.out, p.errs = out, nil
-		p.fail(Pos{lineNo, 1}, "write SCHEDULE before these steps to classify them, or PLAY to run them. "+whereToPaste)
-	case len(p.errs) > 0 && isPartOfExercise(line, p.out[len(out):]):
-		p.out, p.errs = out, nil
-		p.fail(Pos{lineNo, 1}, "this line seems to be a part of a schedule. "+whereToPaste)
-	case len(p.errs) > 0:
-		if why := detectNonText([]byte(line[:min(len(line), headSize)])); why != "" {
-			p.out, p.errs = out, nil
-			p.fail(Pos{lineNo, 1}, why)
-		}
-	}
-	if len(p.errs) == 0 && len(p.out) > len(out) {
+	if len(p.errs) > 0 {
+		p.explainInvalidLine(out, line, lineNo)
+	} else if len(p.out) > len(out) {
 		p.followsSchedule = endsInSchedule(p.out)
 		p.hasStatement = true
 	}
 	return p.out, p.errs
+}
+
+// explainInvalidLine replaces the errors of a line with a single one, if they have a common cause. out
+// has the statements before the line.
+func (p *Parser) explainInvalidLine(out []Statement, line string, lineNo int) {
+	reject := func(message string) {
+		p.out, p.errs = out, nil
+		p.fail(Pos{lineNo, 1}, message)
+	}
+	switch {
+	case p.keepsWholeLine:
+	case p.isSaved:
+		p.reduceToFirstError(len(out))
+	case p.mayBeOutput():
+		p.rejectPastedOutput(out, line, lineNo)
+	case p.followsSchedule && notation.BeginsWithStep(line):
+		reject(p.afterSchedule(splitSchedule, straySteps))
+	case p.followsSchedule && isSentence(line, p.out[len(out):]):
+		reject(p.afterSchedule(sentenceAfterSchedule, straySentence))
+	case isBareSchedule(line, p.out[len(out):]):
+		reject("write SCHEDULE before these steps to classify them, or PLAY to run them. " + whereToPaste)
+	case isPartOfExercise(line, p.out[len(out):]):
+		reject("this line seems to be a part of a schedule. " + whereToPaste)
+	default:
+		if why := detectNonText([]byte(line[:min(len(line), headSize)])); why != "" {
+			reject(why)
+		}
+	}
 }
 
 // isCheckedFirst reports whether all lines are known, and a syntax error keeps all of them from running.

@@ -1,7 +1,6 @@
 package lang
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -39,11 +38,6 @@ func (p *Parser) Clone() Parser {
 	c.toks = nil
 	c.cursor = cursor{}
 	c.commentSessions.names = slices.Clip(p.commentSessions.names)
-	c.refusals.waiting = maps.Clone(p.refusals.waiting)
-	for session, refusal := range c.refusals.waiting {
-		own := *refusal
-		c.refusals.waiting[session] = &own
-	}
 	if p.pending != nil {
 		pending := *p.pending
 		pending.text = strings.Builder{}

@@ -33,9 +33,6 @@ type callState struct {
 	entryID    uint64          // the ID of that entry
 	isSaved    bool            // it is in a script that SAVE wrote
 	silent     bool            // it has no result: another statement's failure halted it
-
-	refusal   lang.Refusal // what its saved run records
-	wouldWork bool         // it has succeeded in a trial, although its refusal is forced
 }
 
 // run executes one statement and emits its result, along with those of the blocked statements that
@@ -84,9 +81,7 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	call := s.calls.get()
 	call.client, call.Place, call.prefix, call.emit = c, at, st.Session, emit
 	call.before, call.generation = s.counters(), s.generation
-	if st.IsSaved {
-		st = call.prepareSaved(s, st)
-	}
+	call.isSaved = st.IsSaved
 	call.initResult(s, &st, notes)
 	call.addToJournal(s, &journal.Entry{Statement: st, At: at})
 	if !s.replaying {
@@ -238,11 +233,6 @@ func (s *Sessions) perform(call *callState, st lang.Stmt) *Error {
 	if err := call.checkAllowed(s); err != nil {
 		return err
 	}
-	if call.isSaved && !isPlanned(st) {
-		if err := call.refusalError(); err != nil {
-			return err
-		}
-	}
 	if s.script.sandboxed {
 		if err := checkSandbox(st); err != nil {
 			return err
@@ -305,9 +295,6 @@ func (s *Sessions) rebindCall(call *callState) {
 func (call *callState) finish(s *Sessions, err *Error) {
 	if err != nil {
 		call.Result.Status, call.Result.Error = Failed, err
-	}
-	if call.isSaved {
-		warnOfRefusal(&call.Result, call.wouldWork)
 	}
 	if call.Result.Txn == "" {
 		call.Result.Txn = call.client.TxnName()

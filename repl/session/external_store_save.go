@@ -80,7 +80,7 @@ func (rec *recording) record(s *Sessions, e journal.Entry, results []Result) {
 	default:
 		equivalent = w.equivalent(&e)
 	}
-	if len(equivalent) == 1 && lang.Canonical(equivalent[0].Node) == failingStatement {
+	if len(equivalent) == 1 && lang.Canonical(equivalent[0].Node) == lang.StandIn {
 		st := equivalent[0]
 		w.write(st, []Result{{Stmt: st.Node, Status: Failed, Error: &Error{Code: errcode.Syntax}}})
 		w.writeResumed(results, false)
@@ -117,7 +117,7 @@ func (w *scriptWriter) writeRecording(storeName string, rec *recording) *Error {
 	if rec.script.hasLongLine {
 		return errs.New(errcode.Limit, "a statement is too long for a line of a script.")
 	}
-	w.line("# A saved conclave run on " + storeName + ": each statement with its result.")
+	w.line(lang.SaveHeader(storeName))
 	for _, st := range w.preamble() {
 		w.write(st, nil)
 	}

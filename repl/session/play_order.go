@@ -6,7 +6,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
-	"conclave/repl/lang"
 	"conclave/repl/lang/play"
 )
 
@@ -31,7 +30,7 @@ func (p player) recordStep(step play.Step, id uint64) {
 func (p player) recordEnd(kind byte, number int, id uint64) {
 	p.sess.play.queue.Order.Add(play.Effect{
 		Step: play.Step{Kind: kind, Txn: number}, TxnID: id,
-		Event: p.sess.cluster.TraceTotal(), IsUnscheduled: true,
+		Event: p.sess.cluster.TraceTotal(),
 	})
 	p.sess.play.isReported = false
 }
@@ -126,12 +125,4 @@ func (p player) endEvent(end play.Effect) uint64 {
 		}
 	}
 	return decision.Seq
-}
-
-// correctsSavedOrder reports whether r is the order of a PLAY, and saved lists the same run in
-// the order that an earlier release gave it.
-func (ps *playState) correctsSavedOrder(r *Result, saved lang.Expect) bool {
-	_, isPlay := r.Stmt.(play.Stmt)
-	order, isValue := saved.Alternatives[0].(lang.ExpectValue)
-	return isPlay && isValue && r.HasValue && ps.queue.Order.Corrects(string(order))
 }

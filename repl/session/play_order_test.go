@@ -115,25 +115,6 @@ func TestPlayOrderFollowsTrace(t *testing.T) {
 	}
 }
 
-func TestSavedOrderOfPlay(t *testing.T) {
-	const script = "SET mode pessimistic\nPLAY w1(A) w2(A) c1 r3(A) => "
-	for order, passes := range map[string]bool{
-		`"w1(A) a2 c1 r3(A)"`: true,
-		`"w1(A) c1 r3(A)"`:    true,
-		`"w1(A) c1 c2 r3(A)"`: false,
-		`"w1(A) a2 r3(A)"`:    false,
-		`"w1(A) r3(A) c1 a2"`: false,
-	} {
-		s, _, notes := replaySaved(t, savedHeader+script+order)
-		if (len(s.Failures()) == 0) != passes || strings.Contains(notes, "from the trace") != passes {
-			t.Errorf("%s: the failures are %v\n%s", order, s.Failures(), notes)
-		}
-		if s, _, _ := replaySaved(t, script+order); len(s.Failures()) == 0 {
-			t.Errorf("%s passes without the header of SAVE", order)
-		}
-	}
-}
-
 // orderOfResults returns the steps as their results list them, without waits and BEGINs.
 func orderOfResults(results []Result) string {
 	var steps []string

@@ -92,16 +92,6 @@ func handleSaga(s *Sessions, call *callState, st lang.Stmt) *Error {
 	return nil
 }
 
-// correctsSavedCancel reports whether the last statement of c has cancelled an expired saga whose name
-// has been used again, and SAVE has recorded CONFLICT for that. Neither result comes with a write, so
-// the rest of the saved run is still valid.
-func correctsSavedCancel(c *client, saved lang.Expect) bool {
-	_, isCancel := c.last.Stmt.(lang.SagaCancel)
-	hasCancelled := isCancel && c.last.Status == OK
-	code, _ := saved.Alternatives[0].(lang.ExpectError)
-	return hasCancelled && code == errcode.Conflict && background.IsFenced(&c.Client)
-}
-
 // awaitTicket is Store.Await for any ticket. The store knows only tickets of single operations, so
 // a chain of operations or a saga statement is awaited one operation at a time. A saga statement is
 // awaited for at most a minute, counted from its saga's deadline if there is one.

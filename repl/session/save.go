@@ -14,6 +14,7 @@ import (
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/settings"
+	"conclave/sql/sqlerr"
 	"conclave/util/osfile/userfile"
 	"conclave/util/text/phrase"
 )
@@ -123,7 +124,7 @@ func (w *scriptWriter) writeScript() *Error {
 	if err != nil {
 		return errs.From(err)
 	}
-	w.line("# A saved conclave run: each statement with its result.")
+	w.line(lang.SaveHeader(""))
 	for _, st := range w.preamble() {
 		w.runAndWrite(st)
 	}
@@ -305,9 +306,6 @@ func (w *scriptWriter) interruptedEquivalent(e *journal.Entry) []lang.Statement 
 	return []lang.Statement{st}
 }
 
-// failingStatement fails with SYNTAX before it reaches the store, so its transaction keeps its locks.
-const failingStatement = "EXPLAIN EXECUTE omitted"
-
 // failingEquivalent returns what to write for a statement that has failed, and that a script cannot
 // repeat. That is nothing, unless its error has aborted a transaction of the postgres dialect.
 func (w *scriptWriter) failingEquivalent(e *journal.Entry) []lang.Statement {
@@ -317,7 +315,7 @@ func (w *scriptWriter) failingEquivalent(e *journal.Entry) []lang.Statement {
 		return nil
 	}
 	w.line("# In place of a statement that aborted the transaction:")
-	failing, _ := lang.ParseLine(failingStatement, 0)
+	failing, _ := lang.ParseLine(lang.StandIn, 0)
 	st.Node = failing[0].Node
 	return []lang.Statement{st}
 }
@@ -376,6 +374,19 @@ func (w *scriptWriter) write(st lang.Statement, results []Result) {
 	for _, s := range expects {
 		w.line(s)
 	}
+}
+
+// refusalComment returns the end of the saved line of r: a comment if r is a refusal that its error
+// code does not identify as one, or else "".
+func refusalComment(r *Result) string {
+	if r.Error == nil || r.Error.Code != errcode.Type {
+		return ""
+	}
+	switch r.Error.State {
+	case sqlerr.FeatureNotSupported, sqlerr.UndefinedFunction:
+		return " " + lang.RefusalComment
+	}
+	return ""
 }
 
 // isSuperseded reports whether a later result of the same session follows. EXPECT compares only the

@@ -40,11 +40,9 @@ func (r *savedRun) enter(file string, st lang.Stmt) {
 
 func (r *savedRun) hasDiffered() bool { return r.first != nil }
 
-// isDifference reports whether f is a result that the saved file does not record. A line that does not
-// parse has no result: SAVE did not write it.
-func (r *savedRun) isDifference(f Failure) bool {
-	return r.hasBegun && f.File == r.file && f.kind != invalidStatement
-}
+// isDifference reports whether f is a failure of the saved file: a result that the file does not record, or a
+// line that does not parse.
+func (r *savedRun) isDifference(f Failure) bool { return r.hasBegun && f.File == r.file }
 
 // count counts f, if it is a new difference.
 func (r *savedRun) count(f Failure) {

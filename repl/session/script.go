@@ -4,17 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"conclave/engine/errcode"
 	"conclave/engine/view"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
-	"conclave/repl/lang/warning"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/keyspread"
-	"conclave/repl/session/internal/settings"
 )
 
 // Failure is a reason for a script to fail: an EXPECT that did not hold, or an error that no EXPECT
@@ -279,23 +276,6 @@ func handleExpect(s *Sessions, call *callState, st lang.Expect) *Error {
 		}
 		return nil
 	}
-	expected := strings.TrimPrefix(call.Result.Statement, "EXPECT ")
-	if call.isSaved && hasGainedAnswer(last, st) {
-		call.Warn(warning.GainedAnswer(last.Statement, expected))
-		return nil
-	}
-	if call.isSaved && s.countsFullTrace(last, st) {
-		call.Warn(warning.OtherTraceRows(last.Statement, expected))
-		return nil
-	}
-	if call.isSaved && s.play.correctsSavedOrder(last, st) {
-		call.Warn(warning.CorrectedOrder(expected))
-		return nil
-	}
-	if call.isSaved && correctsSavedCancel(call.client, st) {
-		call.Warn(warning.CorrectedCancel())
-		return nil
-	}
 	if w := call.client.waiting(); w != nil && last.Status == Waiting { // the lock may have passed on
 		current := *last
 		current.WaitsFor = w.waitsFor()
@@ -316,35 +296,4 @@ func ignoresValue(st lang.Expect, r *Result) bool {
 		return r.Rows != nil && len(r.Rows.Columns) == 1 && len(r.Rows.Rows) <= 1
 	}
 	return false
-}
-
-// hasGainedAnswer reports whether r is the answer of an inspection statement for which SAVE has recorded
-// an error or UNKNOWN. Such a statement changes nothing, so the rest of the saved run is still valid.
-func hasGainedAnswer(r *Result, saved lang.Expect) bool {
-	_, wasError := saved.Alternatives[0].(lang.ExpectError)
-	wasUnknown := saved.Alternatives[0] == lang.Expectation(lang.WordUnknown)
-	hadNoAnswer := len(saved.Alternatives) == 1 && (wasError || wasUnknown)
-	hasAnswer := r.Status == OK && r.Outcome != view.OutcomeUnknown
-	return hadNoAnswer && hasAnswer && isInspection(r.Stmt)
-}
-
-// countsFullTrace reports whether saved counts the rows of a TRACE whose trace has dropped events, in this
-// run or in the saved one. That count depends on what a version drops, and not on the run.
-func (s *Sessions) countsFullTrace(r *Result, saved lang.Expect) bool {
-	_, isTrace := r.Stmt.(lang.Trace)
-	_, countsRows := saved.Alternatives[0].(lang.ExpectRows)
-	if !isTrace || !countsRows || r.Status != OK {
-		return false
-	}
-	total := int(s.cluster.TraceTotal())
-	hasDropped := total > min(s.settings.Trace, len(s.cluster.Trace(0))) // also before SET trace raised the limit
-	keepsMoreThanPrompt := s.config.Trace > settings.DefaultTrace        // as conclave diagram does
-	return hasDropped || keepsMoreThanPrompt && total > settings.DefaultTrace
-}
-
-// isInspection reports whether st only describes the run. CHECK does not: it gives a verdict.
-func isInspection(st lang.Stmt) bool {
-	_, isCheck := st.(lang.Check)
-	does := lang.RowOf(st).Does
-	return does.Has(trait.Inspects) && !does.Has(trait.KeepsLastResult|trait.Unsaved) && !isCheck
 }

@@ -69,7 +69,6 @@ type Sessions struct {
 	watcher      Watcher
 	subscriber   *subscriber
 	enlisted     enlistState
-	trials       refusalTrials
 
 	needsExactReplay bool          // see Tooling.SetExactReplay
 	isPlayingBack    func() bool   // see Tooling.ObservePlayback; nil without a dashboard

@@ -86,15 +86,12 @@ type query struct {
 	autocommitTxn catalog.Txn     // used if the session has no open transaction
 	imported      *journal.Import // the journal's record of an IMPORT; otherwise nil
 	isInterrupted bool            // Poll has seen an Interrupt
-
-	refusal lang.Refusal // what its saved run records
 }
 
 // run runs the query in the session of the given call, until it finishes or blocks.
 func (q *query) run(s *Sessions, call *callState) *Error {
 	c := call.client
 	q.conn, q.chain.sessions = c.openConn(s), s
-	q.refusal = call.refusal
 	q.conn.Attach(&q.Job)
 	q.Simulated = s.cluster
 	q.Poller, q.Catalog, q.Now, q.Plans = q, s.catalog, s.sqlNow(), s.plans

@@ -151,7 +151,6 @@ func (s *Sessions) resume(w *wait) *wait {
 	w.result.Resumed, w.result.WaitsFor = !w.unreported, nil
 	if _, err := s.takeResult(w.client, &w.result, w.ticket); err != nil {
 		w.result.Status, w.result.Error = Failed, err
-		warnOfRefusal(&w.result, false)
 	}
 	if w.nodesBefore != nil {
 		s.admin.ReportChanges(&w.result, w.result.Error, w.nodesBefore)

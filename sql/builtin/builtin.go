@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"conclave/engine/errcode"
 	"conclave/sql/params"
 	"conclave/sql/schema"
 	"conclave/sql/sqlerr"
@@ -275,12 +274,6 @@ func (r registry) defineSystem() {
 // currentSetting implements current_setting where the binder has no connection. Defaults and CHECK
 // constraints are bound once for all connections, and get the setting of the one that evaluates them.
 func currentSetting(c *Context, a []value) (value, *sqlerr.Error) {
-	// A release supported only transaction_isolation here.
-	refusal, _ := SavedRefusal(c.Poller)
-	wasUnsupported := refusal != nil && refusal.Code == errcode.Unsupported
-	if wasUnsupported && !strings.EqualFold(a[0].S, "transaction_isolation") {
-		return value{}, refusal
-	}
 	if c.Defines("current_setting") {
 		return c.Functions("current_setting")[0].Call(c, a)
 	}

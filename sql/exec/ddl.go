@@ -198,7 +198,6 @@ func (d *definer) define() {
 		d.summary = []string{"nothing to do: " + st.Command + " has no effect here"}
 	}
 	d.seal()
-	d.forceSavedRefusal()
 	if d.halted {
 		return
 	}

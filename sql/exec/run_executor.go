@@ -339,7 +339,6 @@ func (r *Executor) prepare() {
 	if r.parent != nil && !r.halted && !r.locksOneRow(r.plan.Root) {
 		r.halted = true // checkFirstOp starts the run again, and that locks the table first
 	}
-	r.forceSavedRefusal()
 	if r.halted {
 		return
 	}
@@ -368,19 +367,6 @@ func (r *Executor) prepare() {
 	r.Columns, r.Tag = r.plan.Query.Columns, commandTags[st.Kind]
 	r.sharesFunctions = r.shouldShareFunctions()
 	r.root, r.step = r.open(r.plan.Root), (*Executor).pull
-}
-
-// forceSavedRefusal fails a statement that has been bound, if its saved run requires that. The
-// refusal replaces an error with another code, which the earlier version did not get far enough to find.
-func (r *Executor) forceSavedRefusal() {
-	refusal, isForced := builtin.SavedRefusal(r.Poller)
-	if !isForced {
-		return
-	}
-	if own, isSQL := r.err.(*sqlerr.Error); isSQL && own.Code != refusal.Code {
-		r.err = refusal
-	}
-	r.fail(refusal)
 }
 
 // lockAndPlan sets r.plan, unless it halts the run. It locks the tables that the statement and the

@@ -16,7 +16,7 @@ func (p *Page) TakeStoredWork() (stmts []lang.Statement) {
 		return nil
 	}
 	var reader input.Reader
-	for unit := range reader.Read(strings.Split(p.StoredWork, "\n")) {
+	for unit := range reader.Read(strings.Split(lang.Migrate(p.StoredWork), "\n")) {
 		for _, st := range unit.Stmts {
 			switch st.Node.(type) {
 			case lang.Expect, lang.Ask, lang.Pause:

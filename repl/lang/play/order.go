@@ -3,7 +3,6 @@ package play
 import (
 	"cmp"
 	"slices"
-	"strings"
 )
 
 // Effect is a step that has taken effect.
@@ -11,11 +10,8 @@ type Effect struct {
 	Step
 	TxnID uint64 // the engine's ID of its transaction
 	Event uint64 // the sequence number of the trace event at which it took effect
-	// IsUnscheduled is true of a commit or an abort that is not the success of a step.
-	IsUnscheduled bool
 
-	id    EffectID
-	batch int // the same for all effects between two calls of Order.Settle, and larger for later ones
+	id EffectID
 }
 
 // EffectID identifies an effect of an Order, wherever Settle moves it.
@@ -33,7 +29,6 @@ type Order struct {
 // Add appends an effect. It gets its place in the next call of Settle.
 func (o *Order) Add(e Effect) {
 	e.id = EffectID(len(o.effects) + 1)
-	e.batch = o.numSettled
 	o.effects = append(o.effects, e)
 }
 
@@ -91,25 +86,4 @@ func (o *Order) String() string {
 		steps[i] = e.Step
 	}
 	return Format(steps)
-}
-
-// Corrects reports whether a printed order differs from o only as that of an earlier release can:
-// the effects of one batch may be in any order, and an unscheduled end may be late or missing.
-func (o *Order) Corrects(printed string) bool {
-	left := slices.Clone(o.effects)
-	batch := 0
-	for printed != "" {
-		isNext := func(e Effect) bool {
-			rest, hasPrefix := strings.CutPrefix(printed, e.String())
-			return hasPrefix && (rest == "" || rest[0] == ' ')
-		}
-		i := slices.IndexFunc(left, isNext)
-		if i < 0 || (left[i].batch < batch && !left[i].IsUnscheduled) {
-			return false
-		}
-		batch = max(batch, left[i].batch)
-		printed = strings.TrimSpace(strings.TrimPrefix(printed, left[i].String()))
-		left = slices.Delete(left, i, i+1)
-	}
-	return !slices.ContainsFunc(left, func(e Effect) bool { return !e.IsUnscheduled })
 }

@@ -7,9 +7,3 @@ func ExpiredSaga(name, timeout string) Warning {
 		"saga has no deadline", name)
 	return w.WithFix(&Fix{Statements: []string{"SAGA CANCEL", "SAGA " + name + " TIMEOUT " + timeout}, IsForTxn: true})
 }
-
-// CorrectedCancel is for a SAGA CANCEL of an expired saga whose saved result is CONFLICT.
-func CorrectedCancel() Warning {
-	return newf(codeSavedResult, "SAGA CANCEL failed with CONFLICT when this run was saved: this "+
-		"version reports that the expired saga is undone")
-}

@@ -61,11 +61,6 @@ func resemblesSyntax(word Word) bool {
 // Remark is for a statement whose Remark a Go program has set.
 func Remark(message string) Warning { return Warning{Code: codeSpelling, Message: message} }
 
-// UnicodeSpace is for a statement of a script that would mean something else at the prompt.
-func UnicodeSpace() Warning {
-	return newf(codeSpelling, "a Unicode space is part of a word here: quote it, or type a space")
-}
-
 // Wildcard is for a SCAN from a key that ends in *. meant is the SCAN of that prefix.
 func Wildcard(prefix, meant string) Warning {
 	return newf(codeSpelling, "* is not a wildcard. For all keys that start with %s: %s", quote(prefix), meant)

@@ -121,11 +121,6 @@ func (r *Runner) takeSaga(c *stmt.Client, st lang.Saga) (call *saga.Call, _ *res
 	return call, nil
 }
 
-// IsFenced reports whether a client has found that its saga's record belongs to another turn.
-func IsFenced(c *stmt.Client) bool {
-	return c.Saga != nil && c.Saga.IsFenced(c.Saga.Known)
-}
-
 // Disconnect handles a crash of client c. Its saga statements in flight pass to orphan, a copy of
 // the client in which they finish without reporting a result. They are not retried.
 func (r *Runner) Disconnect(c, orphan *stmt.Client) {

@@ -32,8 +32,6 @@ type Extra struct {
 	Result *result.Result // of a statement that is not replayed: SOURCE, SAVE, DIAGRAM TO, ...
 
 	Missing []Missing // the changes after this entry that a replay would not make, in order
-
-	refusal *lang.Refusal // of the Statement, whose text does not include it
 }
 
 // Missing has the writes that the open transaction of a session lacks.

@@ -104,11 +104,6 @@ func (j *Journal) Append(e *Entry, text string) {
 		r := j.extraByID(e.ID)
 		r.Stops, r.Elapsed, r.Result = e.Stops, e.Elapsed, e.Result
 	}
-	if e.Statement.IsSaved {
-		if refusal := lang.RefusalOf(e.Statement); refusal.Code != "" {
-			j.extraByID(e.ID).refusal = &refusal
-		}
-	}
 	j.texts.Add(func(b []byte) []byte {
 		tmpl, offset := j.templateFor(j.count)
 		if tmpl.matches(e, kind, offset) {
@@ -240,10 +235,6 @@ func (j *Journal) decodeHeader(i int) (e Entry, text []byte) {
 func (j *Journal) withExtra(e Entry) Entry {
 	if extra := j.shared.extras[e.ID]; extra != nil {
 		e.Extra = *extra
-	}
-	if e.refusal != nil {
-		e.Statement = lang.WithRefusal(e.Statement, e.refusal)
-		e.Statement.IsSaved = true
 	}
 	e.Statement.Node = j.shared.nodes[e.ID]
 	return e
