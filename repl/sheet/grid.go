@@ -65,6 +65,3 @@ func readLines(src []byte, o Options) (rows []importer.Line, empty []int, notes 
 }
 
 func filled(r importer.Line) int { return csvfile.Filled(r.Cells) }
-
-// Grid holds the cells of a file.
-type Grid = importer.Grid

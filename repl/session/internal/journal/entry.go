@@ -8,6 +8,7 @@ import (
 	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"
 	"conclave/repl/sheet"
+	"conclave/sql/importer"
 )
 
 // Entry is one statement of the journal. Every change to a cluster is made by a journaled
@@ -69,7 +70,7 @@ type Elapsed struct {
 type Import struct {
 	Source   []byte // the content of the file
 	Table    *sheet.Table
-	Grid     sheet.Grid    // replaces Table for IMPORT INTO
+	Grid     importer.Grid // replaces Table for IMPORT INTO
 	Inserted bool          // the rows were inserted into the SQL table
 	Created  bool          // the IMPORT created that table
 	Waited   bool          // the statement's first result was Waiting
