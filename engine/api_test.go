@@ -122,9 +122,10 @@ func TestErrorFields(t *testing.T) {
 		if !errors.As(test.err, &e) {
 			t.Fatalf("%v is not an *Error", test.err)
 		}
-		want := engine.Error{
-			Kind: test.kind, Message: e.Message, Key: "zoe", Node: "n3", Txn: test.txn, Other: test.other,
-		}
+		want := *e
+		want.Kind, want.Cause = test.kind, nil
+		want.Key, want.Node = "zoe", "n3"
+		want.Txn, want.Other = test.txn, test.other
 		if *e != want {
 			t.Errorf("got %#v, want %#v", *e, want)
 		}

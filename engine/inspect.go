@@ -278,9 +278,3 @@ func (t Tooling) PauseTrace(pause bool) {
 	defer lock(t.cluster).Unlock()
 	worldOf(t.cluster).PauseTrace(pause)
 }
-
-// KeepErrorSources makes the later errors of transactions support Error.MessageNamed.
-func (t Tooling) KeepErrorSources() {
-	defer lock(t.cluster).Unlock()
-	worldOf(t.cluster).KeepsErrorSources = true
-}

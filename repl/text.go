@@ -3,7 +3,6 @@ package repl
 import (
 	"strings"
 
-	"conclave/engine/protocol/repair"
 	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
 	"conclave/repl/diagnosis"
@@ -212,8 +211,8 @@ func (t *Text) appendError(dst []byte, r *session.Result) []byte {
 	}
 	advice := e.Advice
 	// A mere RECOVER is short, and continues the sentence on the node that is down.
-	if repair.Of(e).Plan.IsOnlyRecovery() {
-		advice = strings.TrimSpace(strings.TrimPrefix(advice, repair.TextOf(e)))
+	if result.DiagnosisOf(e).Plan.IsOnlyRecovery() {
+		advice = strings.TrimSpace(strings.TrimPrefix(advice, result.DiagnosisOf(e).Text()))
 	}
 	message := strings.TrimSpace(strings.TrimSuffix(e.Message, advice))
 	dst = t.appendLine(dst, label{red, e.Code}, lang.Escape(message), t.notesFor(r))

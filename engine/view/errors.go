@@ -49,13 +49,13 @@ type Error struct {
 	Other   uint64 // the conflicting or blocking transaction, or 0
 	Cause   error  // the error of a context that has ended or of the file system, or nil
 
-	source *base.Sentence // of Message, or nil
-	//lint:ignore U1000 Package repair reaches it through the interface Carrier.
-	diagnosis
-}
+	// Diagnosis has the faults and repairs with which Message ends, or is nil. Outage is set if the
+	// changes of a range cannot be read. Neither is part of the supported API.
+	Diagnosis *repair.Diagnosis `json:"-"`
+	Outage    repair.Outage     `json:"-"`
 
-// diagnosis holds the faults and repairs with which the message ends.
-type diagnosis = repair.Attachment
+	source *base.Sentence // of Message, or nil
+}
 
 // Error returns the kind and the message.
 func (e *Error) Error() string { return e.Kind.Error() + ": " + e.Message }
@@ -69,6 +69,15 @@ func (e *Error) Is(target error) bool { return e.Cause != nil && target == e.Cau
 // Errorf returns an Error with only Kind and Message set.
 func Errorf(kind error, format string, args ...any) *Error {
 	return &Error{Kind: kind, Message: fmt.Sprintf(format, args...)}
+}
+
+// DiagnosisOf returns the diagnosis of the Error that err is or wraps. It is zero if there is none.
+func DiagnosisOf(err error) repair.Diagnosis {
+	var e *Error
+	if !errors.As(err, &e) || e.Diagnosis == nil {
+		return repair.Diagnosis{}
+	}
+	return *e.Diagnosis
 }
 
 // Appendf appends to the message.

@@ -2,6 +2,7 @@ package result
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -175,14 +176,21 @@ type Error struct {
 	State                             string
 	Constraint, Table, Column, Detail string // what a violated constraint concerns
 
-	//lint:ignore U1000 Package repair reaches it through the interface Carrier.
-	repairs
+	// Diagnosis has the faults and repairs with which Advice begins, or is nil. It is no part of the
+	// supported API.
+	Diagnosis *repair.Diagnosis `json:"-"`
 	// Mentions holds the sentences of Message that mention transactions.
 	Mentions txnname.Mentions
 }
 
-// repairs holds the faults and repairs with which the advice begins.
-type repairs = repair.Attachment
+// DiagnosisOf returns the diagnosis of a statement's error or of the engine's. It is zero if there is none.
+func DiagnosisOf(err error) repair.Diagnosis {
+	var e *Error
+	if errors.As(err, &e) && e.Diagnosis != nil {
+		return *e.Diagnosis
+	}
+	return view.DiagnosisOf(err)
+}
 
 // Error returns the code and the message.
 func (e *Error) Error() string { return e.Code + ": " + e.Message }
@@ -203,7 +211,7 @@ func (e *Error) Label() string {
 func (e *Error) Advise(format string, args ...any) *Error {
 	advice := e.Mentions.Sprintf(format, args...)
 	e.Message += " " + advice
-	if repair.TextOf(e) != "" {
+	if DiagnosisOf(e).Text() != "" {
 		advice = e.Advice + " " + advice
 	}
 	e.Advice = advice

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"conclave/engine"
-	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
 	"conclave/repl/lang"
 	"conclave/util/text/phrase"
@@ -68,7 +67,9 @@ func (c *Call) Overdue(err error) error {
 // errorAfter returns an error that ends with the faults and repairs of its cause.
 func errorAfter(cause, kind error, format string, args ...any) error {
 	e := view.Errorf(kind, format, args...)
-	if text := repair.InheritForRetry(e, cause); text != "" {
+	d := view.DiagnosisOf(cause).ForRetry()
+	e.Diagnosis = &d
+	if text := d.Text(); text != "" {
 		e.Message += " " + text
 	}
 	return e
@@ -76,7 +77,7 @@ func errorAfter(cause, kind error, format string, args ...any) error {
 
 // GoesOn returns a sentence on when work that failed with err will continue.
 func GoesOn(err error) string {
-	plan := repair.Of(err).Plan
+	plan := view.DiagnosisOf(err).Plan
 	switch {
 	case plan.IsImpossible():
 		return "It cannot continue"
@@ -101,7 +102,7 @@ func sentence(err error) string {
 	case err == nil:
 		return ""
 	case errors.As(err, &engineErr):
-		return repair.Symptom(err, engineErr.Message) + " "
+		return view.DiagnosisOf(err).Symptom(engineErr.Message) + " "
 	}
 	return err.Error() + ". "
 }
@@ -216,7 +217,7 @@ func (c *Call) errPastPivot() error {
 			"and SAGA END.", c.Known.Pivot(), c.named())
 	}
 	advice := ": try this step again"
-	if repair.Of(c.cause).Plan.IsImpossible() {
+	if view.DiagnosisOf(c.cause).Plan.IsImpossible() {
 		advice = ""
 	}
 	return errorAfter(c.cause, errorKind(c.cause), "%sStep %d has no UNDO, so %s stays open%s.",

@@ -26,7 +26,7 @@ func addAdvice(e *Error, r *Result, autocommit, failed bool) {
 	_, imports := r.Stmt.(lang.Import)
 	conflict := e.Code == errcode.Conflict || e.Code == errcode.Deadlock
 	name := txnname.ID(ownTxnName(r))
-	diagnosis := repair.Of(e)
+	diagnosis := result.DiagnosisOf(e)
 	switch {
 	case e.Code == errcode.OutcomeUnknown && (prepares || isDecision(r.Stmt)):
 		when := "After RECOVER, "
@@ -76,7 +76,7 @@ func (s *Sessions) adviseOfCommittedParts(r *Result, e *Error) bool {
 	if e.Code == errcode.OutcomeUnknown {
 		return false
 	}
-	d := repair.Of(e)
+	d := result.DiagnosisOf(e)
 	d.Effect = repair.PartlyCommitted
 	advice := s.admin.RemainingWrites(r, false)
 	if advice == "" {
@@ -115,7 +115,7 @@ const retryCanWork = "No fault is in the way now, so a retry can work."
 
 // adviseAfterOutage continues the repair of an UNAVAILABLE error with what the transaction needs.
 func adviseAfterOutage(e *Error, txn txnname.ID, hasFailed, hasEnded bool) {
-	diagnosis := repair.Of(e)
+	diagnosis := result.DiagnosisOf(e)
 	canRetry := !diagnosis.Plan.IsImpossible()
 	switch {
 	case hasFailed && canRetry:
@@ -134,7 +134,7 @@ func adviseAfterOutage(e *Error, txn txnname.ID, hasFailed, hasEnded bool) {
 // widenRepair makes the repair of a failed statement cover all its keys. The engine has seen only the
 // request that failed, or none if no node was up.
 func widenRepair(cluster *engine.Cluster, r *Result) {
-	d := repair.Of(r.Error)
+	d := result.DiagnosisOf(r.Error)
 	if len(d.Plan) == 0 {
 		return
 	}

@@ -10,9 +10,6 @@ import (
 
 // dispatch calls the handler of a statement.
 func (s *Sessions) dispatch(call *callState, st lang.Stmt) *Error {
-	if s.clients.hasTxnName && s.cluster != nil { // errors may then be shown with names in place of IDs
-		s.cluster.Tooling().KeepErrorSources()
-	}
 	if op, is := stmt.OpOf(st); is {
 		if op.Kind == engine.OpSavepoint { // in the postgres dialect, ROLLBACK TO releases locks
 			op.NoLock = s.isPostgres()

@@ -7,12 +7,12 @@ import (
 	"strings"
 
 	"conclave/engine/errcode"
-	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
 	"conclave/explain/txnname"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
 	"conclave/repl/lang/warning"
+	"conclave/repl/result"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/stmt"
 	"conclave/util/text/phrase"
@@ -155,7 +155,7 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 		return
 	}
 	missing.Code = r.Error.Code
-	missing.IsImpossible = repair.Of(r.Error).Plan.IsImpossible()
+	missing.IsImpossible = result.DiagnosisOf(r.Error).Plan.IsImpossible()
 	if missing.Cause == warning.Invalid {
 		s.setMissing(c, c.missing.now.Add(missing))
 	} else {
@@ -180,7 +180,7 @@ func (s *Sessions) addFailedWrite(c *client, r *Result) {
 		err.Advise(lostTxnAdvice, txnname.ID(r.Txn))
 		return
 	}
-	plan := repair.Of(&err).Plan
+	plan := result.DiagnosisOf(&err).Plan
 	choices := "retry it, or ROLLBACK"
 	if err.Code == errcode.ReadOnly {
 		choices = "ROLLBACK, and retry it outside"

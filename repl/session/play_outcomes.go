@@ -8,7 +8,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/errcode"
-	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
 	"conclave/repl/lang"
 	"conclave/repl/lang/play"
@@ -108,14 +107,14 @@ func (p player) adviseAfterFailure(txn *playedTxn, r *Result) {
 	dropAdvice(r.Error)
 	if txn.needsRollback {
 		r.Error.Advise("%s is rolled back, and its later steps are skipped.", ownTxnName(r))
-	} else if !repair.Of(r.Error).Plan.IsImpossible() {
+	} else if !result.DiagnosisOf(r.Error).Plan.IsImpossible() {
 		r.Error.Advise("%s.", adviseRetry(c.Name))
 	}
 }
 
 // dropAdvice removes the advice from the message of e, so that other advice can replace it. The repair stays.
 func dropAdvice(e *Error) {
-	diagnosis := repair.TextOf(e)
+	diagnosis := result.DiagnosisOf(e).Text()
 	e.Message = strings.TrimSpace(strings.TrimSuffix(e.Message, e.Advice) + diagnosis)
 	e.Advice = diagnosis
 }

@@ -1,6 +1,9 @@
 package session
 
-import "conclave/engine/protocol/repair"
+import (
+	"conclave/engine/protocol/repair"
+	"conclave/repl/result"
+)
 
 // The cluster stops waiting for a range that holds elections for ever; see engine.Cluster.Settle.
 
@@ -35,7 +38,7 @@ func (s *Sessions) noteStall(call *callState) {
 		return
 	}
 	note := "stopped waiting for a cluster that makes no progress"
-	isDiagnosed := call.Result.Error != nil && repair.Of(call.Result.Error).Plan.Has(repair.EndlessElections)
+	isDiagnosed := call.Result.Error != nil && result.DiagnosisOf(call.Result.Error).Plan.Has(repair.EndlessElections)
 	if len(plan) > 0 && !isDiagnosed {
 		note += ". " + plan.Faults(repair.None) + " " + describeRepairs(plan) + " ends the elections"
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"conclave/engine/errcode"
-	"conclave/engine/protocol/repair"
 	"conclave/explain/txnname"
 	"conclave/explain/txntrace"
 	"conclave/repl/diagnosis"
@@ -117,7 +116,7 @@ func explainIdleTxn(s *Sessions, r *Result, txn uint64) {
 	}
 	if c != nil && c.last != nil && c.last.Error != nil && c.last.Txn == r.Subject {
 		world.TxnWithError = txn
-		world.NeedOfError = repair.Of(c.last.Error).Need
+		world.NeedOfError = result.DiagnosisOf(c.last.Error).Need
 	}
 	setExplanation(r, world.ExplainTransaction(txn))
 	if c == nil || c.survived.txn != r.Subject {

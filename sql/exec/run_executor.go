@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
 	"conclave/sql/bind"
 	"conclave/sql/builtin"
@@ -181,8 +180,9 @@ func SideTxnError(err error) error {
 	if e.Cause != nil {
 		message = "the disk of a sequence has failed: " + e.Cause.Error() + "."
 	}
-	converted := &engine.Error{Kind: engine.ErrUnavailable, Message: message, Cause: e.Cause}
-	if text := repair.InheritForRetry(converted, e); text != "" {
+	d := view.DiagnosisOf(e).ForRetry()
+	converted := &engine.Error{Kind: engine.ErrUnavailable, Message: message, Cause: e.Cause, Diagnosis: &d}
+	if text := d.Text(); text != "" {
 		converted.Message = "the range of a sequence did not reply. " + text
 	}
 	return converted

@@ -28,7 +28,6 @@ func newErrorBuilder() clienterr.Builder {
 		Settings: new(base.Settings), Oracle: oracle.New(), Directory: ranges.New([]string{"j", "s"}),
 	}
 	w := node.NewWorld(1, 3, shared, nil, nil)
-	w.KeepsErrorSources = true
 	return clienterr.Builder{World: w, Txn: 1, Node: 1}
 }
 

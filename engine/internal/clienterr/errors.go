@@ -48,10 +48,6 @@ func (b Builder) errorf(kind error, format string, args ...any) *view.Error {
 
 // setMessage replaces the message of an error.
 func (b Builder) setMessage(e *view.Error, format string, args ...any) {
-	if !b.World.KeepsErrorSources {
-		e.Message = fmt.Sprintf(format, args...)
-		return
-	}
 	e.Message = ""
 	e.Appendf(format, args...)
 }
@@ -179,11 +175,7 @@ func (b Builder) FromReason(reason msg.Reason) error {
 // Symptom is like FromReason, and also returns the kind of obstacle that the message names.
 func (b Builder) Symptom(reason msg.Reason) (e *view.Error, stated repair.Kind) {
 	e = &view.Error{Kind: KindOf(reason.Code), Txn: uint64(b.Txn)}
-	if b.World.KeepsErrorSources {
-		e.Appendf("%s", b.describeReason(reason))
-	} else {
-		e.Message = b.describeReason(reason).String()
-	}
+	e.Appendf("%s", b.describeReason(reason))
 	stated = statedBy(reason.Code)
 	// For this code, reason.Key is the name of a savepoint and belongs to no node.
 	if reason.Code == msg.NoSavepoint {

@@ -28,7 +28,8 @@ func (b Builder) Diagnose(e *view.Error, stated repair.Kind, op *view.Op, reply 
 		d.Effect = repair.MayHaveCommitted
 	case b.IsPartialCommit:
 		d.Effect = repair.PartlyCommitted
-		repair.Attach(e, d) // a conflict too can leave a partial commit
+		// A conflict too can leave a partial commit.
+		e.Diagnosis = &repair.Diagnosis{Stated: stated, Effect: d.Effect}
 	}
 	if e.Kind != view.ErrUnavailable && e.Kind != view.ErrOutcomeUnknown {
 		return

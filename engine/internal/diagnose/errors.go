@@ -22,13 +22,9 @@ func Append(w *node.World, e *view.Error, d repair.Diagnosis) *view.Error {
 	if w.IsClosed() || e.Cause != nil {
 		return e
 	}
-	text := repair.Attach(e, d)
-	switch {
-	case text == "":
-	case w.KeepsErrorSources:
+	e.Diagnosis = &d
+	if text := d.Text(); text != "" {
 		e.Appendf(" %s", text)
-	default:
-		e.Message += " " + text
 	}
 	return e
 }

@@ -142,12 +142,11 @@ func NewestVersion(sched *scheduler.Scheduler, key string) (view.Version, bool) 
 
 func unavailableError(sched *scheduler.Scheduler, n base.NodeID, r base.RangeID) error {
 	e := view.Errorf(view.ErrUnavailable, "%v has no leader, so its changes cannot be read.", r)
-	outage := repair.Outage{LeaderlessRange: r.String()}
+	e.Outage = repair.Outage{LeaderlessRange: r.String()}
 	if scheduler.IsDown(sched.World.Nodes[n]) {
 		e.Message = n.String() + " is down, so its changes cannot be read."
-		outage = repair.Outage{DownNode: n.String()}
+		e.Outage = repair.Outage{DownNode: n.String()}
 	}
-	repair.SetOutage(e, outage)
 	e.Node = n.String()
 	w := sched.World
 	need := repair.Need{Ranges: diagnose.Names(r)}
@@ -157,7 +156,7 @@ func unavailableError(sched *scheduler.Scheduler, n base.NodeID, r base.RangeID)
 // splitError returns the error for the changes of a range that is being split.
 func splitError(r base.RangeID) error {
 	e := view.Errorf(view.ErrUnavailable, "%v is being split, so its changes cannot be read.", r)
-	repair.SetOutage(e, repair.Outage{SplittingRange: r.String()})
+	e.Outage = repair.Outage{SplittingRange: r.String()}
 	return e
 }
 

@@ -23,10 +23,6 @@ type World struct {
 	Recorder       *trace.Recorder // nil if the trace is not recorded
 	pausedRecorder *trace.Recorder // holds the Recorder during PauseTrace
 
-	// KeepsErrorSources makes the errors of transactions support MessageNamed. Such an error does
-	// not equal a struct literal with its exported fields, so it is off by default.
-	KeepsErrorSources bool
-
 	Counters Counters
 	Services Services
 	// DecisionLog is nil unless CHECK or INVARIANT needs it.

@@ -9,6 +9,7 @@ import (
 	"conclave/engine/errcode"
 	"conclave/engine/operation"
 	"conclave/engine/protocol/repair"
+	"conclave/engine/view"
 	"conclave/internal/server/fault"
 	"conclave/sql/conn"
 	"conclave/sql/exec"
@@ -228,23 +229,23 @@ func (c *Conn) clientError(err error) *sqlerr.Error {
 	}
 	e := &sqlerr.Error{Code: errcode.Of(err)}
 	if engineErr := (*engine.Error)(nil); errors.As(err, &engineErr) {
-		e.What = repair.Symptom(err, engineErr.Message)
+		e.What = view.DiagnosisOf(err).Symptom(engineErr.Message)
 		e.State = sqlerr.DiskState(engineErr)
 	} else {
 		e.What = strings.TrimSpace(err.Error())
 	}
 	e.State = cmp.Or(e.State, sqlerr.StateOf(e.Code))
 	switch {
-	case repair.Of(err).Effect == repair.PartlyCommitted:
+	case view.DiagnosisOf(err).Effect == repair.PartlyCommitted:
 		e.Fix = "It is a partial commit: CHECK shows it."
-	case e.State == sqlerr.SerializationFailure && repair.Of(err).Plan.IsImpossible():
+	case e.State == sqlerr.SerializationFailure && view.DiagnosisOf(err).Plan.IsImpossible():
 		e.Fix = "The transaction has changed nothing."
 	case e.State == sqlerr.SerializationFailure, e.State == fault.StateDeadlock:
 		e.Fix = "The transaction has changed nothing. Retry it."
 	case e.State == fault.StateOutcomeUnknown && c.txn != nil:
 		e.Advise("STATUS %s reports its outcome.", phrase.Txn(c.txn.ID()))
 	}
-	e.Fix = strings.TrimSpace(repair.TextOf(err) + " " + e.Fix)
+	e.Fix = strings.TrimSpace(view.DiagnosisOf(err).Text() + " " + e.Fix)
 	return WithPostgresWording(e)
 }
 

@@ -44,9 +44,13 @@ type obstacle struct {
 }
 
 func (f *Feed) obstacle() obstacle {
-	o := obstacle{undecided: f.Undecided, outage: repair.OutageOf(f.Err)}
+	o := obstacle{undecided: f.Undecided}
 	var engineErr *engine.Error
-	if o.outage == (repair.Outage{}) && errors.As(f.Err, &engineErr) {
+	if !errors.As(f.Err, &engineErr) {
+		return o
+	}
+	o.outage = engineErr.Outage
+	if o.outage == (repair.Outage{}) {
 		o.node = engineErr.Node
 	}
 	return o

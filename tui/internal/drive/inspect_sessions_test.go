@@ -10,7 +10,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/errcode"
 	"conclave/engine/protocol"
-	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
 	"conclave/explain/waitfor"
 	"conclave/repl"
@@ -18,6 +17,7 @@ import (
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
 	"conclave/repl/lang/play"
+	"conclave/repl/result"
 	"conclave/repl/saga"
 	"conclave/repl/session"
 	"conclave/tui/internal/focus"
@@ -340,7 +340,7 @@ func (in *inspection) checkResults() {
 		default:
 			row := in.wantResult(r, isNew)
 			if r.Error != nil {
-				d := repair.Of(r.Error)
+				d := result.DiagnosisOf(r.Error)
 				row.Repair = d.Instruction()
 			}
 			if replay := in.wantReplay(r); replay != "" && isNew {
@@ -409,7 +409,7 @@ func (in *inspection) wantResult(r *session.Result, isNew bool) scene.Result {
 		isFailedWrite := strings.Contains(r.Error.Advice, "without this write") ||
 			strings.Contains(r.Error.Advice, "is lost, with all its writes")
 		if hasReminder && isFailedWrite {
-			row.Detail = cut(strings.TrimSuffix(r.Error.Message, r.Error.Advice), maxDetailLen) + repair.TextOf(r.Error)
+			row.Detail = cut(strings.TrimSuffix(r.Error.Message, r.Error.Advice), maxDetailLen) + result.DiagnosisOf(r.Error).Text()
 		}
 		row.Detail = onlyIf(!isVictim, row.Detail)
 		isUnknown := r.Error.Code == errcode.OutcomeUnknown && idOf(r.Txn) == in.s.Step.Subject

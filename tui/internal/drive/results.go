@@ -7,11 +7,11 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/errcode"
-	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
 	"conclave/repl"
 	"conclave/repl/lang"
+	"conclave/repl/result"
 	"conclave/repl/session"
 	"conclave/tui/internal/focus"
 	"conclave/tui/internal/scene"
@@ -76,7 +76,7 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row scene.Resul
 		row.Statement = sanitize(r.Subject)
 	}
 	if r.Error != nil {
-		row.Repair = repair.Of(r.Error).Instruction()
+		row.Repair = result.DiagnosisOf(r.Error).Instruction()
 	}
 	isOutcomeUnknown := r.Error != nil && r.Error.Code == errcode.OutcomeUnknown
 	// The divider explains the subject's unknown outcome, so a row without room for Detail may just
@@ -155,7 +155,7 @@ func (b *sceneBuilder) resultDetail(r *session.Result) string {
 		causeLen := len(r.Error.Message) - len(r.Error.Advice)
 		cause := sanitizeSentence(r.Error.Message[:max(causeLen, 0)], maxDetailLen)
 		// The warning names no fault.
-		if diagnosis := repair.TextOf(r.Error); isTyped && diagnosis != "" {
+		if diagnosis := result.DiagnosisOf(r.Error).Text(); isTyped && diagnosis != "" {
 			return strings.TrimSpace(cause) + " " + diagnosis
 		}
 		return cause

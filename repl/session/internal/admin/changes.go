@@ -53,7 +53,7 @@ func reportDraining(err *result.Error, node string) {
 	if err.Other == 0 {
 		errs.AddFact(err, node+" stays draining: it takes no new transaction or replica.")
 	}
-	if plan := repair.Of(err).Plan; len(plan) > 0 && !plan.IsImpossible() {
+	if plan := result.DiagnosisOf(err).Plan; len(plan) > 0 && !plan.IsImpossible() {
 		err.Advise("Then repeat REMOVE NODE.")
 	}
 }

@@ -43,8 +43,8 @@ func From(err error) *result.Error {
 	var engineErr *engine.Error
 	if errors.As(err, &engineErr) {
 		e := &result.Error{Code: code, Message: engineErr.Message, Key: engineErr.Key,
-			Other: engineErr.Other, State: sqlerr.DiskState(engineErr)}
-		e.Advice = repair.Inherit(e, engineErr)
+			Other: engineErr.Other, State: sqlerr.DiskState(engineErr), Diagnosis: engineErr.Diagnosis}
+		e.Advice = result.DiagnosisOf(e).Text()
 		if BrokeInvariant(engineErr) { // the engine keeps no source of this message
 			e.Mentions.Sprintf("%s has committed anyway.", txnname.IDOf(engineErr.Txn))
 		} else {
@@ -59,19 +59,19 @@ func From(err error) *result.Error {
 type engineSymptom struct{ err *engine.Error }
 
 func (s engineSymptom) Named(names txnname.Namer) string {
-	return repair.Symptom(s.err, s.err.MessageNamed(names.Short))
+	return result.DiagnosisOf(s.err).Symptom(s.err.MessageNamed(names.Short))
 }
 
 // Symptom returns the message of an error without the faults and repairs of its moment.
 func Symptom(err error) string {
 	e := From(err)
-	return repair.Symptom(e, e.Message)
+	return result.DiagnosisOf(e).Symptom(e.Message)
 }
 
 // WithAlternative is like From, and adds to the repair another way out, such as "begin on another node".
 func WithAlternative(err error, alternative string) *result.Error {
 	e := From(err)
-	d := repair.Of(e)
+	d := result.DiagnosisOf(e)
 	if len(d.Plan) == 0 {
 		return e
 	}
@@ -83,8 +83,9 @@ func WithAlternative(err error, alternative string) *result.Error {
 // ReplaceDiagnosis replaces the faults and repairs with which the advice of e begins.
 func ReplaceDiagnosis(e *result.Error, d repair.Diagnosis) {
 	facts := strings.TrimSuffix(e.Message, e.Advice)
-	sequel := strings.TrimPrefix(e.Advice, repair.TextOf(e))
-	e.Advice = repair.Attach(e, d) + sequel
+	sequel := strings.TrimPrefix(e.Advice, result.DiagnosisOf(e).Text())
+	e.Diagnosis = &d
+	e.Advice = d.Text() + sequel
 	e.Message = facts + e.Advice
 }
 
