@@ -111,7 +111,7 @@ package session
 //
 // BACK replays the journal in new sessions, up to the first undone statement, and takes over their
 // state. In a long run it starts from a snapshot (snapshots.go). SAVE replays the journal as a
-// script, and writes each statement with its result. Format 2. Both rely on determinism: the same statements,
+// script, and writes each statement with its result. Both rely on determinism: the same statements,
 // imported rows and points of interruption give the same cluster.
 //
 // # Retention
