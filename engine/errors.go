@@ -26,6 +26,9 @@ var ErrInvariant = view.ErrInvariant
 // ErrAnomaly means that Cluster.Verify has found an anomaly in the history.
 var ErrAnomaly = view.ErrAnomaly
 
+// ErrNotChecked means that Cluster.Verify has found no violation, but has missed a part of the run.
+var ErrNotChecked = view.ErrNotChecked
+
 // ErrWaiting means that a NoWait transaction would have to wait for another, or that the
 // transaction's previous statement is still waiting. Retry later, or roll back.
 var ErrWaiting = view.ErrWaiting

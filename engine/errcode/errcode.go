@@ -39,6 +39,7 @@ const (
 	Expectation       = "EXPECTATION"
 	Invariant         = "INVARIANT"
 	Anomaly           = "ANOMALY"
+	NotChecked        = "NOT_CHECKED"
 	Stuck             = "STUCK"
 	IO                = "IO"
 	NoSuchTable       = "NO_SUCH_TABLE"
@@ -82,6 +83,7 @@ var engineCodes = []struct {
 	{view.ErrCorrupt, Corrupt},
 	{view.ErrUnsupported, Unsupported},
 	{view.ErrInvariant, Invariant},
+	{view.ErrNotChecked, NotChecked},
 }
 
 // Of returns the code of an error. One that is not the engine's comes from the operating system,

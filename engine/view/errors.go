@@ -17,6 +17,7 @@ var (
 	ErrOutcomeUnknown  = errors.New("outcome unknown")
 	ErrInvariant       = errors.New("invariant violated")
 	ErrAnomaly         = errors.New("anomaly")
+	ErrNotChecked      = errors.New("not checked")
 	ErrCanceled        = errors.New("canceled")
 	ErrWaiting         = errors.New("waiting")
 	ErrNoTxn           = errors.New("no open transaction")

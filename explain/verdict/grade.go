@@ -1,7 +1,7 @@
 package verdict
 
 // DroppedEvents means that a task was graded on an event log that lacks some events.
-type DroppedEvents struct{ notChecked }
+type DroppedEvents struct{ gap }
 
 // Message implements Limit.
 func (DroppedEvents) Message() string {

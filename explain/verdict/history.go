@@ -10,7 +10,7 @@ import (
 
 // PartialHistory means that transactions ran before those of the checked history.
 type PartialHistory struct {
-	notChecked
+	gap
 	// First is the ID of the first transaction in the history. It is 0 if the history is empty.
 	First uint64
 }
@@ -26,7 +26,7 @@ func (l PartialHistory) Message() string {
 
 // OversizeTxns means that the history lacks the operations of some transactions, because of their size.
 type OversizeTxns struct {
-	notChecked
+	gap
 	Count int
 }
 
@@ -69,7 +69,7 @@ func (l DownNodes) Message() string {
 // UnloggedAbort means that operators have committed an aborted transaction on every participant. The
 // history then shows a whole commit.
 type UnloggedAbort struct {
-	notChecked
+	gap
 	Txn uint64
 }
 
@@ -82,7 +82,7 @@ func (l UnloggedAbort) Message() string {
 // UnknownVersionOrder means that a history does not give the order of its versions, and that the verdict
 // depends on that order.
 type UnknownVersionOrder struct {
-	notChecked
+	gap
 	Anomaly string // of one possible order
 }
 

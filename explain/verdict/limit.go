@@ -1,13 +1,17 @@
-// Package verdict has the limits of a verdict: what a checker could not see, and which settings it
-// did not run under.
+// Package verdict has the rule by which every checker reaches its verdict, and the limits of a verdict:
+// what a checker could not see, and which settings it did not run under.
 //
-//	kv> CHECK
-//	pass          no anomaly in 0 transactions
-//	warning       earlier transactions were not checked: no earlier history was kept
+// A violation fails. Otherwise a check that has missed a part of the run has no verdict. Such a limit is
+// called a gap. Any other limit is a warning beside a pass. [Judge] applies the rule.
+//
+//	verdict   exit code   error of a statement   error of Cluster.Verify
+//	Pass      0           none                   nil
+//	Fail      1           ANOMALY, INVARIANT     ErrAnomaly, ErrInvariant
+//	None      2           NOT_CHECKED            ErrNotChecked
 //
 // A checker returns each limit as data, and only this package puts it into words. Each kind of limit
-// is a struct, in the file of its subject. A limit states only what the program knows, and changes
-// no result or exit code. A complete verdict has no limit.
+// is a struct, in the file of its subject. A limit states only what the program knows. A complete verdict
+// has no limit.
 package verdict
 
 import "reflect"
@@ -25,16 +29,24 @@ type Limit interface {
 	// Message returns one sentence, without an initial capital or a full stop. It may contain
 	// the user's text, which is not escaped.
 	Message() string
+	// IsGap reports whether the check has missed a part of the run, and so cannot pass.
+	IsGap() bool
 }
 
-// notChecked and noEffect give a code to the kind of limit that embeds them.
+// Each kind of limit embeds one of these types, which gives it its code and its effect on the verdict.
 type (
+	gap        struct{}
 	notChecked struct{}
 	noEffect   struct{}
 )
 
+func (gap) Code() string        { return CodeNotChecked }
 func (notChecked) Code() string { return CodeNotChecked }
 func (noEffect) Code() string   { return CodeNoEffect }
+
+func (gap) IsGap() bool        { return true }
+func (notChecked) IsGap() bool { return false }
+func (noEffect) IsGap() bool   { return false }
 
 // Equal reports whether two limits are of one kind, and have the same data.
 func Equal(a, b Limit) bool { return reflect.DeepEqual(a, b) }

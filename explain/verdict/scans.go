@@ -4,7 +4,7 @@ import "conclave/util/text/phrase"
 
 // TruncatedSearch means that a check has found an anomaly, and has then stopped at its budget for the
 // dependencies of scans.
-type TruncatedSearch struct{ notChecked }
+type TruncatedSearch struct{ gap }
 
 // Message implements Limit.
 func (TruncatedSearch) Message() string {
@@ -13,7 +13,7 @@ func (TruncatedSearch) Message() string {
 
 // UntestedVersions means that a check has spent its budget for testing the conditions of SQL reads on other
 // versions of their rows.
-type UntestedVersions struct{ notChecked }
+type UntestedVersions struct{ gap }
 
 // Message implements Limit.
 func (UntestedVersions) Message() string {
@@ -23,7 +23,7 @@ func (UntestedVersions) Message() string {
 // UnknownDependency means that the history has a cycle if a locking statement depends on a write, and that
 // the check could not evaluate whether it does.
 type UnknownDependency struct {
-	notChecked
+	gap
 	Statement string
 }
 

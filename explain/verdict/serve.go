@@ -5,7 +5,7 @@ import "conclave/util/text/phrase"
 // This file has the limits of `conclave serve` and `conclave race`.
 
 // NoClientTxn means that only --init and --setup ran transactions on a server, if anything did.
-type NoClientTxn struct{ notChecked }
+type NoClientTxn struct{ gap }
 
 // Message implements Limit.
 func (NoClientTxn) Message() string {
@@ -37,7 +37,7 @@ func (l NoOverlap) Message() string {
 // SpansCut means that a transaction was unfinished when older ones were dropped from the history, and
 // that its commit may have closed a cycle through one of those.
 type SpansCut struct {
-	notChecked
+	gap
 	Txn        uint64
 	Connection string // may be ""
 }

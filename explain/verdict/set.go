@@ -43,5 +43,8 @@ type OfSet struct {
 // Code implements Limit.
 func (l OfSet) Code() string { return l.Warning.Code }
 
+// IsGap implements Limit.
+func (OfSet) IsGap() bool { return false }
+
 // Message implements Limit.
 func (l OfSet) Message() string { return l.Set.String() + ": " + l.Warning.Message }

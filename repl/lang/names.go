@@ -177,6 +177,7 @@ var codes = []ErrorCode{
 	{errcode.Expectation, "the result does not match EXPECT"},
 	{errcode.Invariant, "an INVARIANT is violated"},
 	{errcode.Anomaly, "CHECK found an anomaly"},
+	{errcode.NotChecked, "a check has missed a part of the run, and gives no verdict"},
 	{errcode.Stuck, "a saga cannot be compensated: a compensation has failed, or a step has none"},
 	{errcode.IO, "a file cannot be read or written; DASHBOARD without a terminal"},
 	{errcode.NoSuchTable, "there is no such table or index; TABLES lists them"},
