@@ -12,9 +12,6 @@ import (
 	"conclave/util/text/phrase"
 )
 
-// Transaction returns the text of ExplainTransaction.
-func (w *World) Transaction(txn uint64) string { return w.ExplainTransaction(txn).Text }
-
 // ExplainTransaction explains a transaction that has no waiting statement: its account, and then what
 // would end it if it is unfinished.
 func (w *World) ExplainTransaction(txn uint64) Explanation {

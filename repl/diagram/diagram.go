@@ -86,7 +86,7 @@ type Item struct {
 	Other    int // for Leaves, the row of first arrival; for Arrives, the row of sending; or -1
 
 	// The remaining fields say what the labels describe, so that no code has to parse those.
-	Subject Subject
+	Subject sequence.Subject
 	// Type is the kind of a message, the type of a record, or the crash point of a crash or of a
 	// new backup coordinator (see package view).
 	Type string
@@ -102,25 +102,9 @@ type Item struct {
 	HasLongKey    bool // some of its labels differ only in the width of their keys
 }
 
-// Subject is what an item is about.
-type Subject = sequence.Subject
-
-// The subjects.
-const (
-	SubjectOther           = sequence.SubjectOther
-	SubjectMessage         = sequence.SubjectMessage         // a message between nodes, other than an inquiry
-	SubjectInquiry         = sequence.SubjectInquiry         // a participant asks for the outcome
-	SubjectRecoveryInquiry = sequence.SubjectRecoveryInquiry // the first inquiry of a node that has restarted in doubt
-	SubjectRecord          = sequence.SubjectRecord          // a log record is written, synced or lost
-	SubjectReplay          = sequence.SubjectReplay          // what a restarted node reads from its log
-	SubjectNewLeader       = sequence.SubjectNewLeader       // a node has won an election
-	SubjectRollback        = sequence.SubjectRollback        // the client requests ROLLBACK
-	SubjectCluster         = sequence.SubjectCluster         // a message of no transaction, among those of transactions
-)
-
 // IsInquiry reports whether the item is a participant's request for the outcome.
 func (i *Item) IsInquiry() bool {
-	return i.Subject == SubjectInquiry || i.Subject == SubjectRecoveryInquiry
+	return i.Subject == sequence.SubjectInquiry || i.Subject == sequence.SubjectRecoveryInquiry
 }
 
 // Kind is the kind of an item.

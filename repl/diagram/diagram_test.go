@@ -13,6 +13,7 @@ import (
 
 	"conclave/engine"
 	_ "conclave/engine/enginetest/steady"
+	"conclave/explain/sequence"
 	"conclave/repl/diagram"
 	"conclave/util/testutil/golden"
 )
@@ -192,7 +193,7 @@ func TestPercolatorLabelsSayPrewrite(t *testing.T) {
 	o := engine.Options{Settings: engine.Settings{Protocol: engine.Percolator}}
 	tc := crashedCommit(t, o, "n2", func(tc *testCluster) { tc.must(tc.KillAt("n2", "votes.in", 1)) })
 	tc.must(tc.Recover("n2"))
-	subjects := map[diagram.Subject]bool{}
+	subjects := map[sequence.Subject]bool{}
 	for _, row := range tc.draw(1).Rows {
 		for _, item := range row.Items {
 			labels := strings.Join(item.Labels, "; ")
@@ -204,7 +205,7 @@ func TestPercolatorLabelsSayPrewrite(t *testing.T) {
 			}
 		}
 	}
-	if !subjects[diagram.SubjectMessage] || !subjects[diagram.SubjectRecord] {
+	if !subjects[sequence.SubjectMessage] || !subjects[sequence.SubjectRecord] {
 		t.Errorf("PREWRITE labels the subjects %v, want a message and a record", subjects)
 	}
 }

@@ -20,7 +20,7 @@ func TestJoin(t *testing.T) {
 		"rest of the broadcast":   {Item{Kind: Arrow, From: 1, To: 3, Type: "PREPARE"}, true, true},
 		"other message":           {Item{Kind: Arrow, From: 1, To: 3, Type: "ABORT"}, true, false},
 		"inquiry":                 {Item{Kind: Arrow, From: 3, To: 1, Effect: sequence.Undecided}, true, true},
-		"election":                {Item{Kind: Arrow, From: 3, To: 1, Effect: sequence.Undecided, Subject: SubjectCluster}, true, false},
+		"election":                {Item{Kind: Arrow, From: 3, To: 1, Effect: sequence.Undecided, Subject: sequence.SubjectCluster}, true, false},
 	} {
 		joins := func(join func([]Row, int), kept, emptied int) bool {
 			rows := []Row{

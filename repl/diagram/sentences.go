@@ -104,7 +104,7 @@ func (n *narrator) describe(item *Item) string {
 		return node + " crashes"
 	case item.Kind == Blocked:
 		return node + " is blocked: no node that it can reach knows the outcome"
-	case item.Kind == Recovery, item.Subject == SubjectReplay, item.Subject == SubjectNewLeader:
+	case item.Kind == Recovery, item.Subject == sequence.SubjectReplay, item.Subject == sequence.SubjectNewLeader:
 		return node + " " + label
 	case item.Kind == Across:
 		return label

@@ -12,6 +12,7 @@ import (
 	"conclave-stores/internal/certify"
 	"conclave/repl"
 	"conclave/repl/command"
+	"conclave/util/osfile/signals"
 )
 
 // certifyCommand returns the command `conclave-stores certify`.
@@ -56,7 +57,7 @@ breaks with the calls that show it. docs/reference/participants.md explains the 
 func runCertify(o *repl.Options, config certify.Config) int {
 	// The participant has its own process group, so these signals do not reach it. certify must
 	// survive them, and a closed pipe, to kill it.
-	ctx, stop := signal.NotifyContext(context.Background(), command.TerminatingSignals()...)
+	ctx, stop := signal.NotifyContext(context.Background(), signals.Terminating()...)
 	defer stop()
 	signal.Ignore(syscall.SIGPIPE)
 	passed, err := certify.Run(ctx, config, o.Stdout)

@@ -220,12 +220,12 @@ func (in *inspection) checkElectionEvent(e *engine.TraceView) {
 	case e.EventKind() == engine.TraceElected:
 		label := fmt.Sprint("LEADER of ", e.Payload.Group, ", term ", e.Term())
 		election.Labels = []string{label, "LEADER"}
-		election.Subject = diagram.SubjectNewLeader
+		election.Subject = sequence.SubjectNewLeader
 		election.Effect = sequence.Success
 	case isOneOf(e.MessageType(), "PREVOTE", "PREBALLOT", "ELECT", "BALLOT", "TAKE_OVER"):
 		election.Labels = sequence.MessageLabels(e, phrase.Txn)
 		election.Effect = sequence.MessageEffect(e)
-		election.Subject = diagram.SubjectCluster
+		election.Subject = sequence.SubjectCluster
 	}
 	var got sequence.Event
 	if shown := sequence.ElectionEvent(e); shown != nil {
