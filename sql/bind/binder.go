@@ -87,12 +87,8 @@ func Bind(st *parse.Statement, c Catalog, env *builtin.Env, params []types.Type)
 		copy(b.Params, params)
 	}
 	b.Query = b.resolveAsText(b.statement(st, nil))
-	if env.FormatsAsPostgres() {
-		b.Query = b.displayedQuery(b.Query)
-	}
-	if env.SkipsUnusedWork() {
-		b.dropUnusedOutputs()
-	}
+	b.Query = b.displayedQuery(b.Query)
+	b.dropUnusedOutputs()
 	for i := range b.Params {
 		if b.Params[i].Kind == types.Null {
 			b.Params[i].Kind = types.Text
@@ -329,7 +325,7 @@ func (b *binder) unsupportedColumn(e *parse.Expr, in *scope) string {
 				return "system columns such as " + name
 			} else if e.Name == "" && name == source.name {
 				return "whole rows as values"
-			} else if r := source.relation; r != nil && r.Virtual != nil && b.env.NamesUnsupportedFeatures() {
+			} else if r := source.relation; r != nil && r.Virtual != nil {
 				return "the catalog column " + name
 			}
 		}

@@ -87,9 +87,7 @@ func (b *binder) exprs(list []*parse.Expr, s *scope) []*Expr {
 func (b *binder) connective(op Op, e *parse.Expr, s *scope) *Expr {
 	what := e.Op.String()
 	result := b.node(op, boolean, e, b.condition(e.L, s, what), b.condition(e.R, s, what))
-	if b.env.ChecksStrictly() {
-		s.rejectSetCalls(result, what)
-	}
+	s.rejectSetCalls(result, what)
 	return result
 }
 
@@ -138,7 +136,8 @@ func rowFor(e, other *parse.Expr) *parse.Expr {
 // nullTest binds IS NULL, or IS NOT NULL. For a row, it must hold for each field.
 func (b *binder) nullTest(e *parse.Expr, s *scope, negated bool) (all *Expr) {
 	for _, field := range b.fields(e.L, s) {
-		if e.Name == "unknown" && b.env.ChecksStrictly() {
+		// A stored table may have IS UNKNOWN of another type in its rules.
+		if e.Name == "unknown" && b.columns == nil {
 			field = b.require(field, boolean, types.Implicit, "IS UNKNOWN")
 		}
 		test := b.node(IsNull, boolean, e, field)

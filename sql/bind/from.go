@@ -19,7 +19,7 @@ func (b *binder) from(left *Relation, list []*parse.Source, s *scope) *Relation 
 	for _, item := range list {
 		if right := b.relation(item, s); left == nil {
 			left = right
-		} else if target != nil && b.env.ChecksStrictly() && slices.ContainsFunc(right.Outer, target.Has) {
+		} else if target != nil && slices.ContainsFunc(right.Outer, target.Has) {
 			fail(sqlerr.InvalidColumnRef, item.Table.Pos, "LATERAL cannot use the table that is changed")
 		} else {
 			left = newJoin("INNER", left, right)
@@ -116,10 +116,8 @@ func (b *binder) namedRelation(item *parse.Source, r *Relation, s *scope) []sche
 			return r.Virtual.Columns
 		}
 	}
-	if item.Schema != "" && b.env.NamesUnsupportedFeatures() {
+	if item.Schema != "" {
 		panic(sqlerr.Unsupported("the catalog table " + item.Schema + "." + name.Is).At(name.Pos))
-	} else if item.Schema != "" {
-		panic(schema.NoRelation("table", parse.Name{Schema: item.Schema, Is: name.Is}).At(name.Pos))
 	}
 	r.Table = b.table(name)
 	return r.Table.Columns

@@ -62,7 +62,7 @@ func (b *binder) function(e *parse.Expr, s *scope) *Expr {
 		return b.node(NullIf, t, e, test.Args...)
 	case name == "pg_typeof" && len(args) == 1:
 		return b.constant(types.OfText(b.typeText(args[0].Type)), text.Aliased("regtype"), e)
-	case name == "regclass" && b.env.ChecksStrictly():
+	case name == "regclass":
 		return b.regclass(e, args)
 	case isSetReturning(name):
 		return b.selectedSetCall(e, args, s)
@@ -142,7 +142,7 @@ func (b *binder) noFunction(name string, from *parse.Expr, have []types.Type,
 		return sqlerr.WithWireHint(err, "Call it in a query.")
 	case !exists && builtin.IsUnsupported(name):
 		return sqlerr.Unsupported("the function " + name).At(from.Pos)
-	case (!exists || b.env.NamesUnsupportedFeatures() && b.env.Defines(name)) && builtin.IsKnownToPostgres(name):
+	case (!exists || b.env.Defines(name)) && builtin.IsKnownToPostgres(name):
 		return sqlerr.Unsupported("the function " + name).At(from.Pos).WithCode(errcode.Syntax)
 	case builtin.HasUnsupportedOverload(name, have):
 		return sqlerr.Unsupported(name + " for (" + list + ")").At(from.Pos).WithCode(errcode.Type)
@@ -201,7 +201,7 @@ func (b *binder) aggregate(name string, list []*parse.Expr, e *parse.Expr, s *sc
 		requireOrder(a.Args[0])
 		a.Order = []SortKey{{}}
 	}
-	if name == "json_agg" && b.env.FormatsAsPostgres() &&
+	if name == "json_agg" &&
 		(have[0].Kind == types.Array || list[0].IsColumn() && b.findRow(list[0], inner) != nil) {
 		a.Name = builtin.JSONAggOfLines
 	}

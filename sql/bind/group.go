@@ -36,7 +36,7 @@ func (b *binder) checkGrouping(q *Query, s *scope) {
 	if !q.IsGrouped {
 		return
 	}
-	if len(q.GroupBy)+len(q.Aggregates) == 0 && b.env.SkipsUnusedWork() { // PostgreSQL reads no row for HAVING alone
+	if len(q.GroupBy)+len(q.Aggregates) == 0 { // PostgreSQL reads no row for HAVING alone
 		q.Where = b.constant(types.OfBool(false), boolean, nil)
 	}
 	for _, key := range markKeyCalls(q) {

@@ -50,7 +50,7 @@ func (rule IndexRule) Check(i *schema.Index, env *builtin.Env) (err *sqlerr.Erro
 		}
 	}
 	if slices.ContainsFunc(append(rule.Values, rule.Where), func(e *Expr) bool {
-		return e.has(isMutable) || env.ChecksStrictly() && e.has(usesOutputFormat)
+		return e.has(isMutable) || e.has(usesOutputFormat)
 	}) {
 		return sqlerr.New(sqlerr.InvalidObjectDef, "the expressions of an index must be immutable").
 			Advise("They cannot depend on the clock, the time zone, a setting, a label or chance.")
@@ -131,7 +131,7 @@ func (b *binder) arbiters(clause *parse.OnConflict, t *schema.Table, table *sour
 		case allowsDuplicates, isRowNumber:
 			return true
 		case clause.Constraint.Is != "":
-			return t.NameOf(i) != clause.Constraint.Is || !isConstraint && b.env.ChecksStrictly()
+			return t.NameOf(i) != clause.Constraint.Is || !isConstraint
 		}
 		return target != nil && !want.infers(rules.indexRule(t, i))
 	})
@@ -139,13 +139,13 @@ func (b *binder) arbiters(clause *parse.OnConflict, t *schema.Table, table *sour
 	case slices.ContainsFunc(matching, func(i *schema.Index) bool { return !i.Unique }):
 		fail(sqlerr.NotInPrerequisite, parse.Pos{}, "ON CONFLICT cannot use a deferrable constraint")
 	case len(matching) > 0:
-	case target != nil && b.env.NamesUnsupportedFeatures() &&
+	case target != nil &&
 		slices.ContainsFunc(t.AllIndexes(), func(i *schema.Index) bool {
 			return i.Unique && i.Where.Expr != nil && want.mayInfer(rules.indexRule(t, i))
 		}):
 		panic(sqlerr.Unsupported("ON CONFLICT with a predicate other than that of the index").
 			Advise("Repeat the WHERE of the index."))
-	case t.HasRule(clause.Constraint.Is) && b.env.ChecksStrictly():
+	case t.HasRule(clause.Constraint.Is):
 		fail(sqlerr.WrongObjectType, clause.Constraint.Pos, "ON CONFLICT needs a constraint with an index")
 	case clause.Constraint.Is != "":
 		fail(sqlerr.UndefinedObject, clause.Constraint.Pos, "%s has no unique constraint %s",

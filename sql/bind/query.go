@@ -93,7 +93,7 @@ func (b *binder) selectClauses(st *parse.Statement, q *Query, s *scope) {
 	q.From = b.from(nil, st.From, s)
 	s.clause = "WHERE"
 	q.Where = b.condition(st.Where, s, "WHERE")
-	if b.IsPrivate && b.env.NamesUnsupportedFeatures() {
+	if b.IsPrivate {
 		rejectOmittedRows(q.Where, s)
 	}
 	s.query, s.clause = q, ""
@@ -243,7 +243,7 @@ func (b *binder) outputFor(e *parse.Expr, q *Query, s *scope) int {
 // compareBy checks an output by which rows are sorted or made distinct. As in PostgreSQL, that makes
 // a NULL or a quoted literal a text.
 func (b *binder) compareBy(q *Query, i int) {
-	if i < len(q.Columns) && isUnknown(q.Outputs[i]) && b.env.ChecksStrictly() {
+	if i < len(q.Columns) && isUnknown(q.Outputs[i]) {
 		b.resolveColumn(q, i, text)
 	}
 	requireOrder(q.Outputs[i])
@@ -283,9 +283,6 @@ func (b *binder) limitOrOffset(e *parse.Expr, s *scope, clause string) *Expr {
 		return nil
 	}
 	visible := s.forClause(clause) // the query's own columns hide those of enclosing queries
-	if len(b.open) == 1 && !b.env.ChecksStrictly() {
-		visible.sources = nil
-	}
 	count := b.require(b.expr(e, visible), bigint, types.Assignment, clause)
 	if count.Reads(Range{b.open[len(b.open)-1].Lo, b.Slots}) {
 		fail(sqlerr.InvalidColumnRef, e.Pos, "%s cannot use a column of its own query", clause)

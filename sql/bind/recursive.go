@@ -47,8 +47,7 @@ func (b *binder) checkRecursion(st *parse.Statement, left, right *Query, columns
 		fail(sqlerr.InvalidRecursion, parse.Pos{}, "a recursive query cannot have an aggregate")
 	}
 	for i, col := range left.Columns {
-		if have, want := col.Decl, columns[i].Decl; have.Base() != want.Base() ||
-			have != want && b.env.ChecksStrictly() {
+		if have, want := col.Decl, columns[i].Decl; have != want {
 			panic(sqlerr.New(sqlerr.DatatypeMismatch,
 				"column %d of the recursive query starts as %s, but becomes %s", i+1, have, want).
 				Advise("Cast it before UNION."))

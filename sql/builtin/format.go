@@ -50,11 +50,10 @@ func numberToChar(c *Context, a []value) (value, *sqlerr.Error) {
 	before, after, hasPoint := strings.Cut(template, ".")
 	if f := a[0]; f.Type.IsFloat() && f.IsFinite() { // it is rounded in binary, to at most 15 digits
 		digits := strconv.FormatFloat(f.Float(), 'f', countDigits(after), 64)
-		if len(strings.TrimPrefix(digits, "-")) > len(".")+15 && after != "" && c.NamesUnsupportedFeatures() {
+		if len(strings.TrimPrefix(digits, "-")) > len(".")+15 && after != "" {
 			return value{}, sqlerr.Unsupported("to_char of a float with more than 15 digits")
-		} else if c.FormatsAsPostgres() {
-			a = []value{types.OfText(digits)}
 		}
+		a = []value{types.OfText(digits)}
 	}
 	v, err := types.Cast(a[0], types.Of(types.Numeric), true, nil)
 	if err == nil {

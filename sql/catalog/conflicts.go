@@ -38,7 +38,7 @@ const (
 
 	InsertsRows    // INSERT or COPY
 	UpdatesRows    // UPDATE or DELETE
-	changesKey     // a connection's UPDATE of the primary key
+	changesKey     // an UPDATE of the primary key
 	MayChangeKeys  // a statement that writes the table changes a primary key, perhaps that of another table
 	ReferencesRows // the check of a foreign key has found its parents in the table
 	RemovesRows    // TRUNCATE, DROP TABLE or RENAME TO

@@ -234,10 +234,6 @@ func (d *definer) seal() {
 			d.resetSequences(e)
 			d.lockImpliedModes(e)
 			_, err := bind.RulesOf(t, d.Env.Postgres)
-			if err != nil && e.converted != nil && !d.Env.ChecksStrictly() {
-				sqlerr.InStoredText(err, "a default, a check or an index of "+d.names().format(e.name)).
-					Advise("DROP that first, and define it again afterwards.")
-			}
 			d.fail(err)
 			d.fail(t.ValidateIndexes())
 			if d.Catalog.Shared && hasDeferrableIndex(t) {
@@ -307,9 +303,7 @@ func (d *definer) createTable(typed *parse.Statement) {
 		d.fail(sqlerr.ReportPosition(d.resolveType(&st.Fields[i].Decl)))
 	}
 	st.Constraints = d.resolveParents(st.Constraints, name, st.Prefix)
-	if d.Env.GeneratesPostgresNames() {
-		st.Constraints = withoutRepeatedKeys(st.Constraints)
-	}
+	st.Constraints = withoutRepeatedKeys(st.Constraints)
 	t, err := schema.New(&st, d.Env.Postgres)
 	switch {
 	case d.halted:
@@ -442,17 +436,16 @@ func (d *definer) checkNamedObjects() {
 // record reports the finished statement to the catalog.
 func (d *definer) record() {
 	catalog.FollowConstraints(d.Txn, d.follow)
-	followsSequences := d.Drawn != nil && d.Env.KeepsSequenceIdentity()
 	for _, e := range d.edits {
 		if e.changesDescriptor() {
 			d.Catalog.WroteSchema(d.Txn, e.name, e.after, d.since)
 		}
 		if e.source() == nil && d.Drawn != nil { // an earlier table may have had the name
 			d.Drawn.forget(e.name)
-		} else if followsSequences && e.after == nil && !d.isMoved(e) {
+		} else if d.Drawn != nil && e.after == nil && !d.isMoved(e) {
 			d.Drawn.drop(e.name)
 		}
-		if followsSequences || (d.Drawn != nil && e.detached.table != nil) {
+		if d.Drawn != nil {
 			d.Drawn.follow(e)
 		}
 		d.recordCounters(e)

@@ -24,7 +24,7 @@ func (d *definer) alterTable() {
 	table, actions := st.Table, st.Actions
 	if table.Is == "" {
 		table = d.indexTable(actions[0].Name)
-	} else if d.Env.RenamesIndexAsTable() && actions[0].Kind == parse.ActionRenameTable &&
+	} else if actions[0].Kind == parse.ActionRenameTable &&
 		d.names().indexOwner(table) != "" {
 		actions = []parse.Action{{Kind: parse.ActionRenameConstraint, Part: "INDEX", Name: table, NewName: actions[0].NewName}}
 		table = stored(d.names().indexOwner(table))
@@ -69,7 +69,7 @@ func alterPass(a parse.Action) int {
 func (d *definer) indexTable(index parse.Name) parse.Name {
 	d.Tag = d.Statement.Command
 	owner := d.names().indexOwner(index)
-	if owner == "" && d.Env.NamesUnsupportedFeatures() && d.names().peek(d.names().locate(index)) != nil {
+	if owner == "" && d.names().peek(d.names().locate(index)) != nil {
 		d.fail(sqlerr.Unsupported(d.Tag + " on what is not an index"))
 	} else if owner == "" && d.Statement.If {
 		d.skip("there is no index " + schema.FormatName(index.Is))
@@ -246,9 +246,7 @@ func (d *definer) changeType(e *edit, col *schema.Column, a *parse.Action) (err 
 	}
 	decl := a.Field.Decl
 	d.fail(d.resolveType(&decl))
-	if d.Env.ChecksStrictly() {
-		d.fail(bind.CheckDefault(e.before, col, decl.In(true)))
-	}
+	d.fail(bind.CheckDefault(e.before, col, decl.In(true)))
 	hadLength := col.Decl.Len != 0 && (col.Decl.Kind.IsString() || col.Decl.Elem.IsString())
 	col.Decl = decl.In(d.Env.Postgres)
 	if hadLength && decl.Type.Len != col.Decl.Len {
@@ -260,7 +258,7 @@ func (d *definer) changeType(e *edit, col *schema.Column, a *parse.Action) (err 
 		editSequence(col, func(s *schema.Sequence) { parse.SetSequenceKind(s, 0) })
 	}
 	cannotHoldSequence := col.Sequence != nil && col.Type != types.Int
-	if cannotHoldSequence && !isIdentity(col) && d.Env.NamesUnsupportedFeatures() {
+	if cannotHoldSequence && !isIdentity(col) {
 		return sqlerr.Unsupported("a SERIAL column that is no integer").Advise("DROP its DEFAULT first.")
 	} else if cannotHoldSequence {
 		return sqlerr.New(sqlerr.InvalidParameter, "an identity column must have an integer type")

@@ -38,7 +38,7 @@ func (d *definer) changeEnum(n parse.Name, o *parse.Object) {
 	if t.Name != e.name {
 		d.Catalog.NoteRename(e.name, t.Name)
 	}
-	if d.Env.ChecksStrictly() && len(labels) > len(e.before.EnumType().Labels()) {
+	if len(labels) > len(e.before.EnumType().Labels()) {
 		e.addedLabel = &o.Label.New
 	}
 	d.fail(t.SetLabels(labels))

@@ -73,10 +73,8 @@ func (d *definer) nameRelations() {
 			continue
 		}
 		d.placeCounters(e, others)
-		if d.Env.GeneratesPostgresNames() && e.after.IsTable() {
-			d.fitGeneratedNames(e, others)
-		}
 		if e.after.IsTable() {
+			d.fitGeneratedNames(e, others)
 			d.numberSequences(e, others)
 		}
 		if !d.Env.Postgres {
@@ -104,7 +102,7 @@ func (d *definer) sharesPrefix(t *schema.Table) bool {
 		slices.ContainsFunc(t.Columns, func(c schema.Column) bool { return c.Sequence != nil && c.Sequence.Counter != "" })
 }
 
-// placeCounters lets the sequences of a table or column that a client renames keep their names and
+// placeCounters lets the sequences of a table or column that is renamed keep their names and
 // counters, so that nextval and setval need not wait. A new one avoids the counters that are kept.
 func (d *definer) placeCounters(e *edit, others namespace) {
 	t, source := e.after, e.source()
@@ -117,7 +115,7 @@ func (d *definer) placeCounters(e *edit, others namespace) {
 		old, isContinued := d.continuedSequence(e, col)
 		switch {
 		case isContinued && source.CounterOf(old.col()) == t.CounterOf(col):
-		case isContinued && d.Env.KeepsSequenceIdentity() && t.IsTable():
+		case isContinued && t.IsTable():
 			editSequence(col, func(s *schema.Sequence) {
 				s.Name = old.name()
 				s.Counter = source.CounterOf(old.col())
@@ -140,13 +138,11 @@ func (n namespace) avoidCounters(t *schema.Table, col *schema.Column) {
 	}
 }
 
-// addedNames returns the names that an edit gives to relations. A generated name counts only if the session
-// generates PostgreSQL's names.
+// addedNames returns the names that an edit gives to relations.
 func (d *definer) addedNames(e *edit) (added []string) {
 	oldNames, names := schema.RelationsOf(e.before), schema.RelationsOf(e.after)
 	for _, name := range names {
-		isAdded := countOf(names, name) > countOf(oldNames, name)
-		if isAdded && (d.Env.GeneratesPostgresNames() || d.isGiven(name)) {
+		if countOf(names, name) > countOf(oldNames, name) {
 			added = append(added, name)
 		}
 	}

@@ -17,7 +17,7 @@ import (
 )
 
 // RENAME. The names of a table and its columns are part of its keys and values, so renaming one
-// rewrites the rows. In a script it also moves the counters of the sequences.
+// rewrites the rows. On a shared store it also moves the counters of the sequences.
 
 // renameTable turns e into the edit that drops the table, and adds one that creates it again.
 func (d *definer) renameTable(e *edit, name parse.Name) *sqlerr.Error {

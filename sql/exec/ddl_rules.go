@@ -84,13 +84,10 @@ func (d *definer) resolveNew(s schema.Stored, t *schema.Table) {
 		}
 		for _, cast := range schema.FindAll(tree, schema.IsCastToEnum) {
 			enum, _ := d.names().Type(cast.To)
-			switch {
-			case enum != nil && usesEnum(enum.Name)(t):
+			if enum != nil && usesEnum(enum.Name)(t) {
 				spellings[cast.To.Named.Pos] = schema.SpellEnum(enum.EnumType())
-			case d.Env.NamesUnsupportedFeatures():
+			} else {
 				d.fail(errCastToOtherType())
-			default:
-				d.fail(bind.NoType(cast.To))
 			}
 		}
 		for _, l := range schema.SequencesIn(tree) {
@@ -125,10 +122,10 @@ func respellLiterals(s schema.Stored, t *schema.Table, spell func(*parse.Expr, *
 }
 
 // keepTypes writes out the conversions that an expression implied before the edit, so that its literals
-// keep their values, and its operators their meaning. If it no longer binds then, a client's statement
-// fails, as in PostgreSQL. A script gets the expression as it was written.
+// keep their values, and its operators their meaning. If it no longer binds then, the statement
+// fails, as in PostgreSQL.
 func (d *definer) keepTypes(s schema.Stored, e *edit) {
-	text, tree, old := *s.Text, *s.Expr, s
+	text, old := *s.Text, s
 	if s.Column != nil {
 		old.Column = &e.before.Columns[e.sourceOf(s.Column)]
 	}
@@ -151,13 +148,11 @@ func (d *definer) keepTypes(s schema.Stored, e *edit) {
 		_, err = bind.Literals(*s.Expr, s, e.after, d.Env, d.names())
 		err = cmp.Or(err, errCastToOtherType())
 	}
-	if err != nil && d.Env.ChecksStrictly() {
+	if err != nil {
 		// The position is one in the stored expression, and so would mark a wrong place in the statement.
 		sqlerr.WithPosition(err, parse.Pos{})
 		place := describeStored(s, text)
 		d.fail(sqlerr.InStoredText(err, place).Advise("DROP %s first, and define it again afterwards.", place))
-	} else if err != nil {
-		*s.Text, *s.Expr = text, tree
 	}
 }
 
@@ -181,7 +176,7 @@ func (d *definer) checkIndex(t *schema.Table, i *schema.Index) {
 	d.fail(err)
 	d.fail(rule.Check(i, d.Env))
 	for _, e := range append(rule.Values, rule.Where) {
-		if e != nil && d.Env.FoldsConstants() && !d.halted {
+		if e != nil && !d.halted {
 			d.fold(e)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // PostgreSQL links the versions of a row, and a statement that locks the row follows the links. Here a
-// row is only its key. This file gives a client the same answers where that matters.
+// row is only its key. This file gives the same answers where that matters.
 
 // keyShare is the state of FOR KEY SHARE for the current row.
 type keyShare struct {
@@ -22,25 +22,23 @@ type keyShare struct {
 	isRelocked bool
 }
 
-// isOutdated reports whether a row that a client has read is not the latest committed version.
+// isOutdated reports whether a row that the statement has read is not the latest committed version.
 func (r *Executor) isOutdated(t *schema.Table, row types.Row) bool {
-	return r.Env.FollowsRowVersions() && !t.ByColumn && r.Txn.LockOf(t.Name) == 0 &&
+	return !t.ByColumn && !r.Catalog.Shared && r.Txn.LockOf(t.Name) == 0 &&
 		r.Catalog.Store.Newest(t.RowKey(row)) != t.EncodeValue(row)
 }
 
 // recordKeyChange notes that the statement changes the primary key of a row.
 func (r *Executor) recordKeyChange(t *schema.Table) {
 	r.rowEffects |= catalog.MayChangeKeys
-	if r.Env.FollowsRowVersions() {
-		r.Catalog.ChangedKey(r.Txn, t.Name)
-	}
+	r.Catalog.ChangedKey(r.Txn, t.Name)
 }
 
 // adjust is called after the read of a locked row, if that is gone or the lock is FOR KEY SHARE. before
 // is the version in the statement's snapshot. It may halt the run.
 func (l *lock) adjust(r *Executor, t *schema.Table, row, before types.Row, exists bool) {
 	switch {
-	case r.halted || !r.Env.FollowsRowVersions():
+	case r.halted:
 	case !exists:
 		// The row may live on under another key, where only a new snapshot finds it. The statement has
 		// written nothing yet, and keeps its locks.
@@ -58,9 +56,10 @@ func (l *lock) adjust(r *Executor, t *schema.Table, row, before types.Row, exist
 	}
 }
 
-// lockOrder is the order in which a client locks a row and its guard. PostgreSQL has one lock for the
+// lockOrder is the order in which a statement locks a row and its guard. PostgreSQL has one lock for the
 // two. To hold one while waiting for the other would deadlock with a holder that asks for both. So
-// the second request does not wait: if it is refused, the first lock is released, and the two swap.
+// the second request does not wait: if it is refused, the first lock is released, and the two swap. A
+// shared store cannot release a single lock, so there both requests wait.
 type lockOrder struct{ swaps int }
 
 // maxSwaps bounds the attempts, after which the second request waits too.
@@ -123,7 +122,7 @@ func (r *Executor) awaitRemoval(key string) bool {
 	return true
 }
 
-// recordRemovals notes the rows and unique keys that a client's statement has removed, and the rows
+// recordRemovals notes the rows and unique keys that the statement has removed, and the rows
 // that it has inserted in the place of such a one.
 func (r *Executor) recordRemovals() {
 	var replaced []string

@@ -152,11 +152,9 @@ func (r *Executor) lockForReading(name string) {
 	if r.File == nil && r.Statement != nil && r.Statement.HasLocks {
 		mode = tablelock.RowShare
 	}
-	o := &r.Txn.Options
-	takesNoLocks := o.AsOf != 0 || o.ReadOnly && !r.Env.LocksTablesWhenReadOnly()
 	switch {
 	case name == r.target || !r.lockAmongClients(name, mode):
-	case !r.usesTableLocks() || takesNoLocks || r.Txn.LockOf(name) != 0:
+	case !r.usesTableLocks() || r.Txn.Options.AsOf != 0 || r.Txn.LockOf(name) != 0:
 	case r.Locks():
 		r.lockShared(name)
 	case !r.Txn.HasRead(name):

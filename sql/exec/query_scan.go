@@ -449,7 +449,7 @@ func (l *lock) lockCurrentRow(r *Executor, rel *bind.Relation) bool {
 		op := engine.Op{Kind: engine.OpLock, Key: r.guardKey(t, &t.Key, row), Lock: mode}
 		if l.NoWait || l.Skip {
 			op.IfLocked = engine.NoWait
-		} else if mode == engine.Exclusive && r.Env.LocksRowWithGuard() && !t.ByColumn {
+		} else if mode == engine.Exclusive && !t.ByColumn && !r.Catalog.Shared {
 			l.lockBoth(r, op, t.RowKey(row))
 			return false
 		}

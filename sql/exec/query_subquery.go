@@ -90,8 +90,7 @@ func (s *subquery) finish() {
 	}
 }
 
-// cteScan returns the rows of an element of WITH. For a client, or if it locks them, it computes only
-// those that are read.
+// cteScan returns the rows of an element of WITH. It computes only those that are read.
 type cteScan struct {
 	*bind.Relation
 	position int
@@ -100,15 +99,11 @@ type cteScan struct {
 func (c *cteScan) next(r *Executor) bool {
 	s := r.startSubquery(c.CTE, false)
 	own := r.row(c.CTE.Range)
-	switch {
-	case s.done || c.position < len(s.rows):
-	case r.Env.EvaluatesCTELazily() || c.CTE.Lock != nil:
+	if !s.done && c.position >= len(s.rows) {
 		copy(own, s.slots) // a sort in the enclosing query overwrites them
 		s.fill(r, c.CTE, c.position+1)
 		s.slots = append(s.slots[:0], own...)
 		s.done = !r.halted && c.position == len(s.rows)
-	default:
-		r.subquery(c.CTE, 0)
 	}
 	if c.position >= len(s.rows) || !r.tick() {
 		return false

@@ -309,7 +309,7 @@ func (r *Executor) begin() {
 		r.fail(r.Advisory.Verify(r.Simulated))
 	}
 	isLockingRead := r.Locks() && r.Reads()
-	needsWrites := (r.Locks() || !r.Reads()) && !(r.IsLockTable() && r.Env.LocksTablesWhenReadOnly())
+	needsWrites := (r.Locks() || !r.Reads()) && !r.IsLockTable()
 	switch {
 	case r.halted:
 	case r.restoreCounters():
@@ -361,7 +361,7 @@ func (r *Executor) prepare() {
 		r.step = explainPlan
 		return
 	}
-	if r.plan.HasConstantArithmetic && r.Env.FoldsConstants() {
+	if r.plan.HasConstantArithmetic {
 		r.checkConstants()
 	}
 	r.Columns, r.Tag = r.plan.Query.Columns, commandTags[st.Kind]
@@ -431,15 +431,10 @@ func (r *Executor) buildPlan() plan.Plan {
 	return planned
 }
 
-// pull collects the rows of the statement, and runs the elements of WITH that write. A script runs
-// those first. PostgreSQL runs one when it is read, and the others last and in reverse order.
+// pull collects the rows of the statement, and runs the elements of WITH that write. As in PostgreSQL,
+// one runs when it is read, and the others run last and in reverse order.
 func (r *Executor) pull() {
-	effects, isLazy := r.plan.Effects, r.Env.EvaluatesCTELazily()
-	for ; !isLazy && r.effectsDone < len(effects); r.effectsDone++ {
-		if r.subquery(effects[r.effectsDone], 0); r.halted {
-			return
-		}
-	}
+	effects := r.plan.Effects
 	for !r.hasAllRows && r.root.next(r) {
 		r.Rows = append(r.Rows, r.gather(r.plan.Query.Out[:len(r.Columns)]))
 	}

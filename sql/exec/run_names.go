@@ -79,7 +79,7 @@ func (c resolver) wouldFind(n parse.Name, prefix string) bool {
 			return p == prefix
 		}
 	}
-	return !c.exec.Env.ChecksStrictly()
+	return false
 }
 
 // located returns n as a stored name.
@@ -112,7 +112,7 @@ func (c resolver) creationSchema(n parse.Name) (string, *sqlerr.Error) {
 		return n.Schema, nil
 	}
 	i := slices.IndexFunc(c.searchPath(), c.hasSchema)
-	if at := c.exec.Env.CatalogPosition; at > 0 && at <= i+1 && c.exec.Env.ChecksStrictly() {
+	if at := c.exec.Env.CatalogPosition; at > 0 && at <= i+1 {
 		return "", noSchema("pg_catalog").Advise("It comes first in search_path.")
 	} else if i >= 0 {
 		return c.searchPath()[i], nil
@@ -176,11 +176,11 @@ func (c resolver) Table(name parse.Name) (*schema.Table, *sqlerr.Error) {
 		return t, nil
 	case c.exec.halted: // a placeholder error: binding is retried after the descriptor is read
 		return nil, new(sqlerr.Error)
-	case t.Is(parse.ClassSequence), c.exec.Env.NamesUnsupportedFeatures() && c.isSequence(name):
+	case t.Is(parse.ClassSequence), c.isSequence(name):
 		return nil, sqlerr.Unsupported("a sequence as a table").At(name.Pos).
 			Advise("pg_sequences lists the sequences.")
 	}
-	if c.exec.Env.NamesUnsupportedFeatures() && strings.HasPrefix(name.Is, "pg_") {
+	if strings.HasPrefix(name.Is, "pg_") {
 		return nil, sqlerr.Unsupported("this use of the catalog table " + name.Is).At(name.Pos)
 	}
 	return nil, c.exec.noTable(name)
@@ -197,10 +197,10 @@ func (c resolver) Type(name parse.TypeName) (*schema.Table, *sqlerr.Error) {
 // noType returns the error for a name that is not that of an enum.
 func (c resolver) noType(t parse.TypeName) *sqlerr.Error {
 	name := t.Named
-	if c.exec.Env.NamesUnsupportedFeatures() && c.peek(c.locate(name)).IsTable() {
+	if c.peek(c.locate(name)).IsTable() {
 		return sqlerr.Unsupported("the row type of a table").At(name.Pos)
 	}
-	if name.Schema != "" && c.exec.Env.ChecksStrictly() && !c.hasSchema(name.Schema) {
+	if name.Schema != "" && !c.hasSchema(name.Schema) {
 		return noSchema(name.Schema).At(name.Pos)
 	}
 	return bind.NoType(t)
@@ -277,7 +277,7 @@ func beside(t *schema.Table, n parse.Name) parse.Name {
 func (c resolver) sees(bound *bind.Statement, isExact bool) bool {
 	for i, t := range bound.Tables {
 		var now *schema.Table
-		if name := bound.Names[i]; name.Schema == parse.StoredName && c.exec.Env.KeepsSequenceIdentity() {
+		if name := bound.Names[i]; name.Schema == parse.StoredName && !c.exec.Catalog.Shared {
 			now = c.peek(name.Is) // the table of a sequence is not read
 		} else {
 			now = c.exec.object(c.locate(name))

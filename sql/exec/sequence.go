@@ -287,11 +287,11 @@ func (r *Executor) setValue(t *schema.Table, c int, v, isDrawn types.Value) type
 	return v
 }
 
-// awaitSequence waits for a transaction that alters or moves the sequence of a column. For a client,
-// other changes of its table leave the counter alone, so that one waits only for the counter.
+// awaitSequence waits for a transaction that alters or moves the sequence of a column. Other changes
+// of a table leave the counter alone, except on a shared store, so only the counter is waited for.
 func (r *Executor) awaitSequence(t *schema.Table, c int) {
 	s, key := &r.sequences, t.SequenceKey(&t.Columns[c])
-	waitsForCounter := t.IsTable() && r.Env.KeepsSequenceIdentity()
+	waitsForCounter := t.IsTable() && !r.Catalog.Shared
 	if !waitsForCounter {
 		r.lockForReading(t.Name)
 		if catalog.IsSchemaCommitting(r.Catalog, t.Name) && r.Txn.LockOf(tablelock.ReadKey(t.Name)) != 0 {
@@ -341,7 +341,7 @@ func (r *Executor) keepAssigned() {
 // was a reservation.
 func (r *Executor) giveBack() bool {
 	s := &r.sequences
-	if len(s.reserved) == 0 || !r.Env.ReturnsUnusedSequenceValues() {
+	if len(s.reserved) == 0 {
 		return false
 	}
 	v := s.reserved[0]

@@ -113,14 +113,8 @@ func (d *definer) alterSequence(e *edit, col *schema.Column, o *parse.SequenceOp
 	case d.halted:
 	case o.Restarts:
 		d.fail(e.restartAt(col, o.RestartAt))
-	case d.Env.OwnsAlteredSequences() && !onlySetsOwner:
+	case !onlySetsOwner:
 		d.resumeSequence(e, &old, col)
-	case s.Step != old.Sequence.Step || old.Sequence.Cycles:
-		key := e.source().SequenceKey(&old)
-		if count := d.latestCount(key); count != 0 {
-			last, isDrawn := schema.Position(&old, count)
-			e.resumeAt(col, catalog.SkipGap(d.Catalog, key, last, s.Step), isDrawn)
-		}
 	}
 }
 

@@ -10,8 +10,8 @@ import (
 )
 
 // The sequence of a column is detached (see schema.Detached) when OWNED BY gives it to another column, or
-// when its column stops drawing from it directly. A connection then always keeps the sequence of a SERIAL,
-// as PostgreSQL does. Any other sequence stays only while a default or a check names it. This file decides
+// when its column stops drawing from it directly. The sequence of a SERIAL is then always kept,
+// as in PostgreSQL. Any other sequence stays only while a default or a check names it. This file decides
 // when a sequence is detached, and when a sequence that is an object goes with its owner or its last user.
 
 // detach adds the edit that creates the sequence of a column as an object. It returns nil if the run
@@ -58,8 +58,8 @@ func (d *definer) givesAway(s sequenceRef, o *parse.SequenceOptions) bool {
 	return d.names().locate(o.Owner) == s.table.Name && o.OwnerColumn.Is != s.col().Name
 }
 
-// detachSequences detaches each sequence that loses its column, or its place as the column's default, and
-// is still needed. A connection cannot drop a column with such a sequence, as in PostgreSQL; a script can.
+// detachSequences detaches each sequence that loses its place as its column's default, and is still
+// needed.
 func (d *definer) detachSequences() {
 	for _, e := range slices.Clone(d.edits) {
 		if !e.before.IsTable() || d.isMoved(e) {
@@ -75,23 +75,19 @@ func (d *definer) detachSequences() {
 				}
 			case col != nil && col.Sequence == nil && d.usersOf(s, schema.SequencesMentionedIn) != nil:
 				d.detach(s)
-			case col == nil && !d.Env.KeepsSequenceIdentity() && d.mayOutliveOwner(s):
-				if detached := d.detach(s); detached != nil {
-					detached.after.Owner = schema.Owner{}
-				}
 			}
 		}
 	}
 }
 
-// staysWithColumn reports whether a connection has taken the default of a SERIAL away. col is what the
+// staysWithColumn reports whether the statement has taken the default of a SERIAL away. col is what the
 // column has become, and may be an identity column by now.
 func (d *definer) staysWithColumn(s sequenceRef, col *schema.Column) bool {
-	if !d.Env.KeepsSequenceIdentity() || isIdentity(s.col()) {
+	if isIdentity(s.col()) {
 		return false
 	}
 	hasLostDefault := col.Sequence == nil || isIdentity(col)
-	// A type, or a table of a script, can have the name that the sequence would need as an object.
+	// A type, or a table of conclave's dialect, can have the name that the sequence would need as an object.
 	return hasLostDefault && d.names().peek(s.table.Prefix+s.name()) == nil
 }
 
@@ -143,7 +139,7 @@ func (d *definer) dropOwned(e *edit) {
 }
 
 // outlivesOwner reports whether a sequence stays for its users when its owner, a column of table, is
-// dropped. Only a detached one can. For a connection, the column must also have had no more to do with the
+// dropped. Only a detached one can. The column must also have had no more to do with the
 // sequence than to be its first owner.
 func (d *definer) outlivesOwner(sequence, table *schema.Table) bool {
 	s := sequenceRef{sequence, 0}
@@ -151,7 +147,7 @@ func (d *definer) outlivesOwner(sequence, table *schema.Table) bool {
 	if lifetime == parse.UntilDropped {
 		return false
 	}
-	if c := table.Column(sequence.Owner.Column); d.Env.KeepsSequenceIdentity() && c >= 0 {
+	if c := table.Column(sequence.Owner.Column); c >= 0 {
 		if lifetime == parse.WhileOwned || len(d.callsIn(table.Columns[c].DefaultExpr, s)) > 0 {
 			return false
 		}

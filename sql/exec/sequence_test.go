@@ -8,58 +8,40 @@ import (
 	"conclave/repl/session"
 )
 
-// These results differ from PostgreSQL's, which refuses the statements or keeps the sequence. The package
-// difftest has the cases in which they agree.
+// A sequence keeps its name and lives as long as in PostgreSQL, in both dialects.
 func TestLifetimeOfSequenceInScripts(t *testing.T) {
 	const shared = `
 		CREATE TABLE t (id SERIAL PRIMARY KEY, v INT); INSERT INTO t (v) VALUES (1), (2), (3) => OK
 		CREATE TABLE u (n INT DEFAULT nextval('t_id_seq'), v INT) => OK`
 	const draw = "INSERT INTO u (v) VALUES (0) RETURNING n => "
 	for name, lines := range map[string]string{
-		"it outlives its table until its last user goes": shared + `
-			CREATE TABLE w (n INT DEFAULT nextval('t_id_seq')); DROP TABLE t => OK
-			` + draw + `4
-			CREATE TABLE t (id SERIAL, v INT); INSERT INTO t (v) VALUES (1) RETURNING id => 1
-			SELECT pg_get_serial_sequence('t', 'id') => public.t_id_seq1
-			DROP TABLE w => OK
-			` + draw + `5
-			ALTER TABLE u ALTER n DROP DEFAULT; SELECT count(*) FROM pg_sequences => 1
-			SELECT nextval('t_id_seq1') => 2`,
+		"a user keeps its table and its column": shared + `
+			DROP TABLE t => 2BP01
+			ALTER TABLE t DROP id => 2BP01
+			` + draw + `4`,
 		"it goes with its table and its user": shared + `
 			DROP TABLE t, u; SELECT count(*) FROM pg_sequences => 0
 			CREATE TABLE t (id SERIAL); SELECT nextval('t_id_seq') => 1`,
-		"it outlives its column": shared + `
-			ALTER TABLE t DROP id, ADD id SERIAL => OK
+		"a user keeps its new owner": shared + `
+			ALTER SEQUENCE t_id_seq OWNED BY t.v; DROP TABLE t => 2BP01
 			` + draw + `4
-			INSERT INTO t (v) VALUES (4) RETURNING id => 4
-			` + draw + `5`,
-		"it outlives its new owner": shared + `
-			ALTER SEQUENCE t_id_seq OWNED BY t.v; DROP TABLE t => OK
-			` + draw + `4
-			DROP TABLE u; SELECT nextval('t_id_seq') => 42P01`,
+			DROP TABLE u, t; SELECT nextval('t_id_seq') => 42P01`,
 		"it outlives an identity": `
 			CREATE TABLE t (id INT GENERATED ALWAYS AS IDENTITY (START 7)) => OK
 			CREATE TABLE u (n INT DEFAULT nextval('t_id_seq'), v INT); ALTER TABLE t ALTER id DROP IDENTITY => OK
 			` + draw + `7`,
-		"it goes with a default that is its only user": `
+		"it outlives its default": `
 			CREATE TABLE t (id SERIAL); ALTER TABLE t ALTER id DROP DEFAULT => OK
-			SELECT nextval('t_id_seq') => 42P01
-			CREATE TABLE u (id SERIAL); ALTER TABLE u ALTER id SET DEFAULT nextval('u_id_seq') * 2 => OK
-			ALTER TABLE u ALTER id SET DEFAULT 0; CREATE SEQUENCE u_id_seq => OK`,
-		"it answers to each name of its table": shared + `
-			ALTER TABLE t RENAME TO r; SELECT nextval('r_id_seq') => 4
-			CREATE TABLE w (n INT DEFAULT nextval('r_id_seq')); ALTER TABLE r RENAME TO s => OK
-			INSERT INTO w DEFAULT VALUES RETURNING n => 5
-			SELECT nextval('s_id_seq') => 6
-			DROP TABLE s => OK
-			` + draw + `7
-			INSERT INTO w DEFAULT VALUES RETURNING n => 8`,
-		"a rename leaves an unused name to a new table": `
-			CREATE TABLE t (id SERIAL); INSERT INTO t DEFAULT VALUES; ALTER TABLE t RENAME TO r => OK
-			CREATE TABLE t (id SERIAL); SELECT nextval('t_id_seq') => 1`,
+			SELECT nextval('t_id_seq') => 1
+			DROP TABLE t; SELECT nextval('t_id_seq') => 42P01`,
+		"a rename of its table keeps its name": shared + `
+			ALTER TABLE t RENAME TO r; SELECT nextval('r_id_seq') => 42P01
+			` + draw + `4
+			CREATE TABLE t (id SERIAL); SELECT nextval('t_id_seq1') => 1
+			SELECT nextval('t_id_seq') => 5`,
 		"its name is taken": shared + `
-			PUT t_id_seq 1; DROP TABLE t => 42P07
-			ALTER SEQUENCE t_id_seq RENAME TO s; DROP TABLE t => OK
+			PUT t_id_seq 1; ALTER TABLE t ALTER id DROP DEFAULT => 42P07
+			ALTER SEQUENCE t_id_seq RENAME TO s; ALTER TABLE t ALTER id DROP DEFAULT => OK
 			` + draw + `4`,
 	} {
 		for _, dialect := range []string{"conclave", "postgres"} {
@@ -97,18 +79,19 @@ func TestRenameRepeatsNoValue(t *testing.T) {
 			INSERT INTO r (v) VALUES (4) RETURNING k => 4
 			ROLLBACK TO s; ` + draw + `5`,
 		"another rename": rolledBack + `
-			ALTER TABLE t RENAME TO s; SELECT nextval('s_id_seq') => 6`,
+			ALTER TABLE t RENAME TO s; SELECT nextval('t_id_seq') => 6`,
 		"restart": rolledBack + `
 			TRUNCATE t RESTART IDENTITY; ` + draw + `1`,
 		"setval": rolledBack + `
 			SELECT setval('t_id_seq', 3); ` + draw + `4`,
 		"a restart that is rolled back too": `
-			BEGIN; ALTER TABLE t RENAME TO r; ALTER SEQUENCE r_id_seq RESTART 50; SELECT nextval('r_id_seq') => 50
+			BEGIN; ALTER TABLE t RENAME TO r; ALTER SEQUENCE t_id_seq RESTART 50; SELECT nextval('t_id_seq') => 50
 			ROLLBACK; ` + draw + `4`,
 		"an older snapshot": `
 			b: BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM t => 3
 			a: ALTER TABLE t RENAME TO r => OK
-			b: ` + draw + `CONFLICT`,
+			a: INSERT INTO r (v) VALUES (0) RETURNING id => 4
+			b: SELECT nextval('t_id_seq') => 5`,
 	} {
 		for _, dialect := range []string{"conclave", "postgres"} {
 			t.Run(name+"/"+dialect, func(t *testing.T) { checkLines(t, "SET dialect "+dialect+" => OK"+setup+lines) })

@@ -171,7 +171,8 @@ func (d *definer) followMove(s sequenceRef, t *schema.Table, col *schema.Column)
 	d.respellUses(s, t, col)
 }
 
-// followRename keeps the old name of a sequence valid that a script renames with its table or column.
+// followRename keeps the old name of a sequence valid that a shared store renames with its table or
+// column, because nameRelations does not search such a store.
 // Conclave's dialect does so only if a user has that name.
 func (d *definer) followRename(s sequenceRef, t *schema.Table, col *schema.Column) {
 	if t.SequenceName(col) == s.name() {
@@ -184,15 +185,11 @@ func (d *definer) followRename(s sequenceRef, t *schema.Table, col *schema.Colum
 }
 
 // numberSequences appends a number to the name that an edit generates for a sequence, if another sequence
-// still needs that name. For a connection, fitGeneratedNames has already avoided all but first names.
+// still needs that name. fitGeneratedNames has already avoided all but first names.
 func (d *definer) numberSequences(e *edit, others namespace) {
 	for _, s := range sequencesOf(e.after) {
 		old, isContinued := d.continuedSequence(e, s.col())
-		isGenerated := s.col().Sequence.Name == ""
-		if isContinued {
-			isRenamed := old.table.Name != e.name || old.col().Name != s.col().Name
-			isGenerated = isRenamed && !d.Env.KeepsSequenceIdentity()
-		}
+		isGenerated := !isContinued && s.col().Sequence.Name == ""
 		name := s.name()
 		for n := 1; isGenerated && d.isNameInUse(beside(s.table, parse.Name{Is: s.name()}), old); n++ {
 			editSequence(s.col(), func(numbered *schema.Sequence) { numbered.Name = name + strconv.Itoa(n) })

@@ -239,7 +239,7 @@ func (r *Executor) addIndexKeys(i *schema.Index, row types.Row, w write) {
 		w.key, w.unchecked = t.IndexEntry(i, row), true
 		r.addWrite(w)
 	}
-	if w.exists && !i.Unique && i.IsComputed() && r.Env.ChecksStrictly() {
+	if w.exists && !i.Unique && i.IsComputed() {
 		indexValues(r, t, i, row) // only for its errors
 	}
 	w.key = ownedKey(r, t, i, row)
@@ -425,7 +425,7 @@ func (r *Executor) enqueueWrites() {
 		r.enqueue(op)
 	}
 	if r.queued == 2*n {
-		if r.ddl == nil && r.Env.WaitsForRemovedKeys() {
+		if r.ddl == nil {
 			r.recordRemovals()
 		}
 		r.step = (*Executor).enforceReferences

@@ -28,8 +28,8 @@ func CheckDeferred(t *catalog.Txn) *Call {
 	return &Call{Prepared: &Prepared{Statement: parse.SetConstraintsStatement(nil, false)}}
 }
 
-// BeforeCommit is CheckDeferred for a script, in which RENAME moves counters. Any statement first writes those that
-// are out of date.
+// BeforeCommit is CheckDeferred for a script, whose DDL may not have locked its counters. Any statement
+// first writes those that are out of date.
 func BeforeCommit(c *catalog.Catalog, t *catalog.Txn) *Call {
 	if catalog.CatchUpCounters(c, t) && t.Pending() == nil {
 		return EmptyStatement()

@@ -91,9 +91,7 @@ func (r *Executor) enforceReferences() {
 			return
 		}
 		tasks = slices.DeleteFunc(tasks, deferrer{r}.postpones)
-		if r.Env.OrdersReferentialActions() {
-			tasks = inTriggerOrder(tasks, r.changes)
-		}
+		tasks = inTriggerOrder(tasks, r.changes)
 		r.tasks = append(r.tasks, tasks...)
 		deferrer{r}.addUniqueChecks()
 		addLegacyChecks(r)

@@ -147,7 +147,7 @@ func (c *Catalog) databaseRows(add func(...any)) {
 	if !isListed {
 		add(c.database, databaseOID(""))
 	}
-	if c.database != "postgres" && c.conn.Env.ListsPostgresDatabase() { // tools connect to it to create others
+	if c.database != "postgres" { // tools connect to it to create others
 		add("postgres", oidOf("postgres", "database"))
 	}
 }
