@@ -6,12 +6,14 @@ import (
 	"conclave/sql/sqlerr"
 )
 
-// The lines of COPY's text and CSV formats. LF and CR LF always end a line. A CR alone ends lines
-// only in data whose first line ends with one, because elsewhere it may belong to a value.
+// The lines of COPY's text and CSV formats. If the first line ends with a CR alone, all lines must. In other data, LF
+// and CR LF end a line, and a CR alone may belong to a value.
 
 // lineEndings lists each ending before its own prefixes. A program on Windows produces CR CR LF if
 // it writes CR LF to a file in text mode.
 var lineEndings = [][]byte{[]byte("\n"), []byte("\r\n"), []byte("\r\r\n"), []byte("\r")}
+
+const endLinesAlike = `End all lines alike. In a value, quote it in CSV, or write \r in text.`
 
 // lineEnding returns the ending with which data starts, or nil if that depends on the next piece.
 func lineEnding(data []byte, isLast bool) []byte {
@@ -51,6 +53,11 @@ func (r *CopyReader) cutLine() (line []byte, complete bool, err *sqlerr.Error) {
 			if !r.started {
 				r.hasCRLines = isCR
 			}
+			// The first CR may have been meant as a part of a value.
+			if r.hasCRLines && !isCR {
+				return nil, false, badCopy("literal newline found in data").
+					Advise(`The first line ends with a carriage return. ` + endLinesAlike)
+			}
 			endsData := r.scanned+1 == len(r.data)
 			if !isCR || r.hasCRLines || endsData {
 				return r.takeLine(len(ending)), true, nil
@@ -58,8 +65,7 @@ func (r *CopyReader) cutLine() (line []byte, complete bool, err *sqlerr.Error) {
 			// This CR is taken as data. If it was meant to end a row, the line has too many fields and
 			// is refused. With one column, nothing would reveal that two rows have become one.
 			if len(r.Columns) == 1 {
-				return nil, false, badCopy("carriage return found in data").
-					Advise(`End all lines alike. In a value, quote it in CSV, or write \r in text.`)
+				return nil, false, badCopy("carriage return found in data").Advise(endLinesAlike)
 			}
 		}
 	}
