@@ -27,15 +27,18 @@ func TestErrorCostsItsLineOrItsBody(t *testing.T) {
 	e, _ := FindExercise("write-skew")
 	// A slash separates lines. QUIT costs all points if it runs. want has the start of each error.
 	for text, want := range map[string][]string{
-		"CREATE VIEW v AS / SELECT 1;":                         {"line 1: SYNTAX: "},
-		"CREATE RULE r AS ON INSERT TO t WHERE (a) DO NOTHING": {"line 1: SYNTAX: "},
-		"DO $$ / QUIT / $$;":                                   {"line 1: SYNTAX: lines 1 to 3 were skipped: "},
-		"DO / $x$ / QUIT / $x$":                                {"line 1: SYNTAX: lines 1 to 4 were skipped: "},
-		"SELECT $$ / QUIT / $$ FROM FROM;":                     {"line 1: SYNTAX: lines 1 to 3 were skipped: "},
-		"SELECT $$ / QUIT / $$":                                {"line 1: SYNTAX: lines 1 to 3 were skipped: "},
-		"CREATE PROCEDURE p() / BEGIN ATOMIC / QUIT; / END;":   {"line 1: SYNTAX: lines 1 to 4 were skipped: "},
-		"CREATE RULE r AS ON INSERT TO t DO ( / QUIT; / );":    {"line 1: SYNTAX: lines 1 to 3 were skipped: "},
-		"CREATE FUNCTION f() / AS $$ x $$ /  / LANGUAGE sql;":  {"line 1: SYNTAX: lines 1 to 4 were skipped: "},
+		"CREATE VIEW v AS / SELECT 1;":                            {"line 1: SYNTAX: "},
+		"CREATE RULE r AS ON INSERT TO t WHERE (a) DO NOTHING":    {"line 1: SYNTAX: "},
+		"DO $$ / QUIT / $$;":                                      {"line 1: SYNTAX: lines 1 to 3 were skipped: "},
+		"DO / $x$ / QUIT / $x$":                                   {"line 1: SYNTAX: lines 1 to 4 were skipped: "},
+		"SELECT $$ / QUIT / $$ FROM FROM;":                        {"line 1: SYNTAX: lines 1 to 3 were skipped: "},
+		"SELECT $$ / QUIT / $$":                                   {"line 1: SYNTAX: lines 1 to 3 were skipped: "},
+		"CREATE PROCEDURE p() / BEGIN ATOMIC / QUIT; / END;":      {"line 1: SYNTAX: lines 1 to 4 were skipped: "},
+		"CREATE RULE r AS ON INSERT TO t DO ( / QUIT; / );":       {"line 1: SYNTAX: lines 1 to 3 were skipped: "},
+		"CREATE FUNCTION f() / AS $$ x $$ /  / LANGUAGE sql;":     {"line 1: SYNTAX: lines 1 to 4 were skipped: "},
+		"CREATE PROCEDURE p() / BEGIN / SELECT 1; / QUIT; / END;": {"line 1: SYNTAX: lines 1 to 5 were skipped: "},
+		"/* /* */ / QUIT / */ SELEC 1":                            {"line 1: SYNTAX: lines 1 to 3 were skipped: "},
+		"SELECT /* / QUIT / */ FROM FROM;":                        {"line 1: SYNTAX: lines 1 to 3 were skipped: "},
 		"SELECT 1 / DO $$ / QUIT / $$;": {
 			"line 1: SYNTAX: the SELECT", "line 2: SYNTAX: lines 2 to 4 were skipped: ",
 		},

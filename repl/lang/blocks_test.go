@@ -88,6 +88,49 @@ func TestBlockIsRefusedOnce(t *testing.T) {
 	}
 }
 
+func TestBodyWithoutAtomicIsRefusedOnce(t *testing.T) {
+	for _, routine := range []string{
+		"CREATE PROCEDURE p ( ) BEGIN SELECT 1 ; DELETE FROM t ; END",
+		"CREATE PROCEDURE p ( ) l: BEGIN IF a THEN BEGIN SELECT t . end ; END ; END IF ; DELETE FROM t ; END l",
+		"CREATE FUNCTION f ( ) RETURNS int BEGIN CASE a WHEN 1 THEN SELECT 1 ; END CASE ; DELETE FROM t ; END",
+		"CREATE OR ALTER PROCEDURE p AS BEGIN SELECT CASE WHEN a THEN 1 END ; DELETE FROM t ; END",
+		"CREATE DEFINER = `a`@`b` TRIGGER g AFTER INSERT ON t BEGIN LOOP SELECT 1 ; END LOOP ; DELETE FROM t ; END",
+	} {
+		for _, layout := range layouts(routine) {
+			for _, p := range []Parser{{Typed: true}, {postgres: true}} {
+				got := readLines(p, layout+";\nSELECT 7;")
+				if got != "unsupported|SELECT 7" && got != "error|SELECT 7" {
+					t.Fatalf("%q: %s", layout, got)
+				}
+			}
+		}
+	}
+}
+
+func TestCommentsHideNoCode(t *testing.T) {
+	for text, want := range map[string]string{
+		"/*\nSELECT 1; /* note */\nDELETE FROM t;\n-- */\nSELECT 7;": "SELECT 7",
+		"/* a /* b */ DELETE FROM t;\n-- */ SELECT\n7;":              "SELECT 7",
+		"SELECT 7 /* a /* b */;\nDELETE FROM t;\n*/;":                "SELECT 7",
+		"COMMIT /* a /* b */;\nDELETE FROM t;\n*/;":                  "COMMIT",
+		"BEGIN /* a\nDELETE FROM t;\n*/;":                            "BEGIN",
+		"/* a /* b */\nDELETE FROM t;":                               "error",
+		"UPDATE t SET v = 4 # 1 WHERE id = 1;":                       "error",
+		"UPDATE t\nSET v = 4 # 1 WHERE id = 1;":                      "error",
+		"UPDATE t SET j = j #- p WHERE id = 1\n;":                    "error",
+		"SELECT 7; # SELECT 8;":                                      "SELECT 7",
+		"SHOW work_mem # or SHOW ALL;":                               "SHOW work_mem",
+	} {
+		for _, form := range []string{text, OneLine(text)} {
+			for _, p := range []Parser{{}, {Typed: true}, {postgres: true}} {
+				if got := readLines(p, form); got != want {
+					t.Errorf("%q, typed %t: got %s, want %s", form, p.Typed, got, want)
+				}
+			}
+		}
+	}
+}
+
 func TestEndsBesideBlocks(t *testing.T) {
 	for text, want := range map[string]string{
 		"DO":                  "bare DO",

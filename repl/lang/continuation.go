@@ -23,7 +23,8 @@ const maxPrefixLen = 4 << 10
 // the buffered SQL could end here. SQL never continues with a session prefix or a psql command.
 func (p *Parser) lacksSemicolon(line string) bool {
 	h := p.pending
-	if h.end.Quoted() || parse.InBody(&h.end) {
+	// In a routine, what looks like a session prefix may be the label of its body.
+	if h.end.Quoted() || parse.InBody(&h.end) || h.end.InRoutine() {
 		return false
 	}
 	first, isForeign := firstToken(line)
@@ -179,7 +180,7 @@ func (p *Parser) holdIfIncomplete(isValid bool) bool {
 	if !p.mayContinue || len(text) > maxPrefixLen || !p.mayWait(text, isValid) {
 		return false
 	}
-	u := unterminatedSQL{from: l.stmtStart, pos: l.stmtPos, end: parse.NewEnd(p.postgres), kind: openPrefix}
+	u := unterminatedSQL{from: l.stmtStart, pos: l.stmtPos, kind: openPrefix}
 	for line := range strings.SplitSeq(text, "\n") {
 		if u.end.In(line) >= 0 {
 			return false
@@ -219,7 +220,9 @@ func (p *Parser) mayWait(text string, isValid bool) bool {
 
 // waitsIfTyped reports whether the next typed line may complete an invalid statement with these first tokens.
 func (p *Parser) waitsIfTyped(words string) bool {
-	return p.postgres || parse.Begins(words) || foldIn(words, []string{"DELETE", "DROP"})
+	first, _ := parse.CutWord(words)
+	opensComment := (parse.StartsUtility(first) || first == "LOCK") && strings.Contains(words, " /*")
+	return p.postgres || opensComment || parse.Begins(words) || foldIn(words, []string{"DELETE", "DROP"})
 }
 
 // setWithoutValue matches the tokens of a SET that ends before its value, and captures the name.

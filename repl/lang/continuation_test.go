@@ -167,20 +167,22 @@ func TestLineAfterStatement(t *testing.T) {
 }
 
 func TestHashInSQL(t *testing.T) {
-	const operator, comment, warned = "operator", "comment", "comment with a warning"
+	const operator, comment, refused = "operator", "comment", "refused"
 	for text, want := range map[string]string{
 		"j #- '{a}'": operator, "j #>\t'{a}'": operator, "j #>> p": operator, "j #- ('{a}')": operator,
 		"j #> ( (ARRAY['a']))": operator, "j #-($1)": operator, "j #- cast (p AS text[])": operator,
 		"j #--- totals": comment, "j # - p": comment, "j #-> p": comment, "j\n#- p": comment, "1, #- p\n2": comment,
-		"j #- p": warned, "f(j) /* c */ #>p": warned, "j #- (only one)": warned, "j #- cast to text": warned,
+		"j #- p": refused, "f(j) /* c */ #>p": refused, "j #- (only one)": refused, "j #- cast to text": refused,
+		"4 # 1 WHERE a;": refused, "4 # 1; -- c": refused, "4 # 1; => OK": refused, "4\n# it's;  ": refused,
+		"(4 # 1;\n)": refused, "4 # a; b": comment, "4 -- a;": comment, "4 -- # a;": comment, "4 /* # a;\n*/": comment,
 	} {
 		stmts, errs := ParseFile("", []byte("SELECT "+text+"\n;"))
-		if errs != nil {
-			t.Fatalf("%q: %v", text, errs)
-		}
 		got := comment
-		if stmts[0].Remark != "" {
-			got = warned
+		if errs != nil {
+			got = errs[0].Message
+			if strings.HasPrefix(got, "# starts a comment") {
+				got = refused
+			}
 		} else if strings.Contains(stmts[0].Canonical(), "#") {
 			got = operator
 		}

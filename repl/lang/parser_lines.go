@@ -63,7 +63,7 @@ func (p *Parser) Status() ParserStatus {
 	status := ParserStatus{BodyEnd: p.bodyEnd, InTranscript: p.pasted}
 	if h := p.pending; h != nil {
 		status.HasUsage = h.tentative.hasUsage
-		status.InText = h.kind == openComment || h.end.Quoted() || parse.InBody(&h.end)
+		status.InText = h.end.Quoted() || parse.InBody(&h.end)
 		status.InString = parse.InString(&h.end)
 	}
 	return status

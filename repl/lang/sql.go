@@ -26,13 +26,25 @@ func (SQL) write(*writer) {} // Canonical uses Tree.Text
 
 func (SQL) read(c *cursor) Stmt {
 	t := c.take()
+	if comment, isFound := parse.FindAmbiguousComment(t.text, parse.Pos(t.pos)); isFound {
+		c.failf(Pos(comment.Pos), "%s", ambiguousCommentMessage(comment))
+		return nil
+	}
 	tree, err := parse.Parse(t.text, parse.Pos(t.pos))
 	if err != nil {
-		c.failf(Pos(err.Pos), "%s", c.sqlMessage(err)+pathOperatorHint(t.text))
+		c.failf(Pos(err.Pos), "%s", c.sqlMessage(err))
 		c.err.State = err.State
 		return nil
 	}
 	return SQLStatement(tree)
+}
+
+func ambiguousCommentMessage(comment parse.AmbiguousComment) string {
+	message := "# starts a comment, so the statement would lack " + clip(comment.Text)
+	if comment.IsPathOperator {
+		return message + ". For the operator, write " + comment.Text[:len("#-")] + " CAST(path AS text[]). For a comment, write --"
+	}
+	return message + ". If that is meant as a comment, start it with --"
 }
 
 // SQLStatement returns the statement for a syntax tree.
@@ -138,14 +150,16 @@ const (
 // the text, and asks for more lines.
 func (l *lexer) skipComment() {
 	rest := l.src[l.i:]
-	n := parse.CommentLen(rest)
-	// In the postgres dialect, a comment of several lines waits for the end of its nested ones.
-	_, open := parse.SkipComment(rest, 0)
-	awaitsNested := open > 0 && l.postgres && strings.Contains(rest[:n], "\n")
-	if n == 0 || awaitsNested {
-		l.openSQL, n = unterminatedSQL{from: l.i, pos: l.pos, kind: openComment}, len(rest)
+	var end parse.End
+	n := end.SkipComment(rest)
+	if end.Quoted() {
+		l.openSQL = unterminatedSQL{from: l.i, pos: l.pos, end: end, kind: openComment}
 	}
+	firstLine := l.pos.Line
 	l.skipLines(n)
+	if l.pos.Line > firstLine {
+		l.bodyEnd = l.pos.Line
+	}
 }
 
 // skipLines is skip for bytes that may include line breaks.
@@ -197,7 +211,7 @@ func (l *lexer) firstTokens() string {
 
 // sql lexes a SQL statement.
 func (l *lexer) sql(t *token) {
-	u := unterminatedSQL{from: l.i, pos: l.pos, end: parse.NewEnd(l.postgres)}
+	u := unterminatedSQL{from: l.i, pos: l.pos}
 	isOneLine := parse.IsOneLine(l.firstTokens())
 	for l.atStmtStart = false; ; l.pos = (Pos{l.pos.Line + 1, 1}) {
 		line, _, more := strings.Cut(l.src[l.i:], "\n")
@@ -212,6 +226,10 @@ func (l *lexer) sql(t *token) {
 		l.skip(len(line))
 		mayEnd := isOneLine && !u.end.Quoted()
 		if mayEnd && (!more || !parse.Try(l.src[u.from:l.i], parse.Pos{}).IsIncomplete) {
+			break
+		}
+		// The statement will be refused, so it need not wait for more lines.
+		if !more && u.end.HidesSemicolon() && !isOneLine {
 			break
 		}
 		if !more {
@@ -286,7 +304,8 @@ func (p *Parser) End(out []Statement) ([]Statement, []*Error) {
 		return p.failPending(h, out, CodeLimit, "is longer than 4 MiB")
 	}
 	if h.kind == openComment {
-		return p.failPending(h, out, CodeSyntax, "is not closed with */")
+		p.bodyEnd = h.first + strings.Count(h.text.String(), "\n")
+		return p.failPending(h, out, CodeSyntax, "is not closed with */ (each /* in it needs its own */)")
 	}
 	return p.parseText(out, h.text.String(), h.first)
 }
@@ -316,10 +335,9 @@ func (p *Parser) continueSQL(out []Statement, line string, lineNo int) ([]Statem
 		if _, invalid := out[last].Node.(Invalid); !invalid {
 			var missing []*Error
 			meant := out[last].Canonical()
-			out, missing = p.failPending(h, out[:last], CodeSyntax, "has no `;`"+
-				semicolonHint(h.statement())+pathOperatorHint(h.statement()))
+			out, missing = p.failPending(h, out[:last], CodeSyntax, "has no `;`"+semicolonHint(h.statement()))
 			missing[0].Text = meant
-			if !endsInOpenChange(meant) && pathOperatorHint(h.statement()) == "" {
+			if !endsInOpenChange(meant) {
 				missing[0].Meant = meant
 			}
 			errs = append(errs, missing...)
@@ -358,10 +376,11 @@ func (h *pendingLines) isContinuedBy(line string) bool {
 // mayEndIn reports whether the statement or comment may end in line, and advances h.end over it.
 func (h *pendingLines) mayEndIn(line string) bool {
 	if h.kind == openComment {
-		return strings.Contains(line, "*/")
+		h.end.SkipComment(line)
+		return !h.end.Quoted()
 	}
 	if h.kind != openPrefix {
-		return h.end.In(line) >= 0
+		return h.end.In(line) >= 0 || h.end.HidesSemicolon()
 	}
 	rest, _ := parse.SkipBlank(line, 0)
 	isPart := rest != "" || h.end.Quoted()
@@ -439,7 +458,12 @@ func OneLine(text string) string {
 		case i == len(lines)-1:
 			b.WriteString(line)
 		case p.Open():
-			b.WriteString(strings.TrimSpace(end.Uncommented(line)) + " ")
+			code := end.Uncommented(line)
+			// Without its ambiguous comment, a statement that is refused would become valid.
+			if _, isAmbiguous := parse.FindAmbiguousComment(line, parse.Pos{}); isAmbiguous && code != line {
+				return b.String() + line
+			}
+			b.WriteString(strings.TrimSpace(code) + " ")
 		default:
 			b.WriteString(strings.TrimSuffix(line, ";") + "; ")
 		}

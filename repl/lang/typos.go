@@ -28,11 +28,6 @@ func (p *Parser) accept(st *Statement, toks []token) {
 	} else if !isPlain(toks) || isOverRange(st.Node) {
 		p.checkSpelling(st, toks)
 	}
-	if toks[0].kind == kSQL {
-		if comment := parse.OperatorLikeComment(toks[0].text); comment != "" {
-			st.setTypo(warning.ForPathOperator(comment))
-		}
-	}
 	switch st.Node.(type) {
 	case Begin, SetTransaction, Set, setParameter:
 		st.Spelling.NamesReadUncommitted = slices.ContainsFunc(toks[:len(toks)-1], isUncommitted)
@@ -42,15 +37,6 @@ func (p *Parser) accept(st *Statement, toks []token) {
 }
 
 func isUncommitted(t token) bool { return strings.Contains(upper(t.text), "UNCOMMITTED") }
-
-// pathOperatorHint returns an addition to the error message of SQL in which a comment may be meant as an operator, or "".
-func pathOperatorHint(statement string) string {
-	comment := parse.OperatorLikeComment(statement)
-	if comment == "" {
-		return ""
-	}
-	return ". " + warning.ForPathOperator(comment).Message
-}
 
 // checkAssignments looks for a typo in the text of an UPDATE.
 func (s *Statement) checkAssignments(text string) {

@@ -15,19 +15,16 @@ import (
 //	string           ' or E'        ' that is not doubled     inside is ', escapes
 //	quoted name      "              "                         inside is "
 //	dollar quote     $tag$          the same $tag$            inside is $, tag
-//	flat comment     /*             the first */              inside is *, comments is 0
-//	nested comment   /*             the matching */           inside is *, comments > 0
+//	block comment    /*             the matching */           inside is *, comments
 //
-// Each state is entered from code, and returns to code. A line comment needs no state, and neither does a block
-// comment that ends on its line. Any other comment is nested in the postgres dialect, and otherwise flat. That
-// decides only where the statement ends: the lexer then reads the whole statement, by the rule of CommentLen.
+// Each state is entered from code, and returns to code. A line comment needs no state.
 //
 // In code, End also follows two constructs in which a sign does not end the statement:
 //
 //	BEGIN ATOMIC DELETE FROM t; END    a body has statements of its own (nesting)
 //	make_interval(days => 1)           a named argument is no expectation (depth, followsParameter)
 //
-// The zero value is at the start of a statement in the conclave dialect.
+// The zero value is at the start of a statement.
 type End struct {
 	// inside is the character that names the state in the table above.
 	inside byte
@@ -35,10 +32,10 @@ type End struct {
 	tag string
 	// escapes is set if the open string began with E', so that a backslash escapes a quote.
 	escapes bool
-	// comments counts the open levels of a nested comment.
+	// comments counts the open levels of a block comment.
 	comments int
-	// nestsAlways is set in the postgres dialect.
-	nestsAlways bool
+	// hidesSemicolon is the result of HidesSemicolon.
+	hidesSemicolon bool
 
 	// nesting knows whether a body is open. It gets tokens only while the statement may have a body.
 	nesting Nesting
@@ -52,21 +49,24 @@ type End struct {
 	followsParameter bool
 }
 
-// NewEnd returns an End at the start of a statement. In the postgres dialect, comments nest across
-// lines too.
-func NewEnd(isPostgres bool) End { return End{nestsAlways: isPostgres} }
-
 // Quoted reports whether a quote or a comment is open.
 func (e *End) Quoted() bool { return e.inside != 0 }
 
 // Nested reports whether a parenthesis is open.
 func (e *End) Nested() bool { return e.depth > 0 }
 
+// HidesSemicolon reports whether the latest line ends in a # comment with the semicolon at which psql would end the
+// statement.
+func (e *End) HidesSemicolon() bool { return e.hidesSemicolon }
+
+// InRoutine reports whether the statement creates a function, a procedure or a trigger.
+func (e *End) InRoutine() bool { return e.nesting.head == headRoutine }
+
 // InBody reports whether e is among the statements that a routine or a rule contains.
 func InBody(e *End) bool { return e.nesting.InBody() }
 
 // LineHasBody reports whether the latest line that e has scanned has a part of a dollar quote, or of the statements
-// that a routine or a rule contains.
+// that a routine or a rule contains, or continues a block comment.
 func LineHasBody(e *End) bool { return e.lineHasBody }
 
 // InString reports whether a quote is open. Unlike Quoted, it does not count a comment.
@@ -79,16 +79,19 @@ func EndsInBody(statement string) bool {
 		e.In(line)
 	}
 	first, _ := cutWord(statement)
-	takesCode := e.nesting.head == headRoutine || isKeyword(first, "DO")
+	takesCode := e.InRoutine() || isKeyword(first, "DO")
 	return InBody(&e) || e.inside == '$' || (takesCode && InString(&e))
 }
 
 // In scans the next line and returns the offset of the ; or => that ends the statement, or -1.
 func (e *End) In(line string) int {
-	e.lineHasBody = e.inside == '$' || e.nesting.InBody()
-	if i := e.scan(line); i < len(line) && !isComment(line[i:]) {
+	e.lineHasBody = e.inside == '$' || e.comments > 0 || e.nesting.InBody()
+	e.hidesSemicolon = false
+	i := e.scan(line)
+	if i < len(line) && !isComment(line[i:]) {
 		return i
 	}
+	e.hidesSemicolon = !e.Nested() && !e.nesting.InBody() && endsLikeStatement(line[i:])
 	return -1
 }
 
@@ -124,11 +127,7 @@ func (e *End) scan(line string) int {
 		switch {
 		// In a comment or a quote, only its end matters.
 		case e.comments > 0:
-			i += e.skipComment(line[i:]) - 1
-		case e.inside == '*':
-			if two == "*/" {
-				e.inside, i = 0, i+1
-			}
+			i += e.SkipComment(line[i:]) - 1
 		case e.inside == '$':
 			if strings.HasPrefix(line[i:], e.tag) {
 				e.inside, i = 0, i+len(e.tag)-1
@@ -141,7 +140,7 @@ func (e *End) scan(line string) int {
 			}
 		// In code, a terminator counts unless it belongs to a body or a named argument.
 		case (c == ';' || two == "=>") && e.nesting.InBody():
-		case two == "=>" && e.depth > 0 && (e.nesting.head == headRoutine || e.followsParameter):
+		case two == "=>" && e.depth > 0 && (e.InRoutine() || e.followsParameter):
 		case c == ';', two == "=>", isComment(line[i:]):
 			return i
 		// Any other sign may open a quote, a comment or a parenthesis.
@@ -152,12 +151,8 @@ func (e *End) scan(line string) int {
 			e.inside, e.tag = '$', dollarTag(line[i:])
 			e.lineHasBody = true
 			i += len(e.tag) - 1
-		case two == "/*" && e.nestsAlways && !endsAfterComment(line[i:]):
-			i += e.skipComment(line[i:]) - 1
-		case two == "/*" && CommentLen(line[i:]) > 0:
-			i += CommentLen(line[i:]) - 1
 		case two == "/*":
-			e.inside, i = '*', i+1
+			i += e.SkipComment(line[i:]) - 1
 		case c == '(':
 			e.depth++
 		case c == ')':
@@ -188,7 +183,7 @@ func (e *End) noteLastToken(code string) {
 // trackNesting passes the words from line[i] on to e.nesting, and the sign after them, as long as the statement
 // may have a body. It returns the offset after the words.
 func (e *End) trackNesting(line string, i int) int {
-	e.nesting.allowsEarlyEnd = true
+	e.nesting.isScript = true
 	for i < len(line) && e.nesting.head != headOther {
 		rest := line[i:]
 		r, size := utf8.DecodeRuneInString(rest)
@@ -210,19 +205,12 @@ func (e *End) trackNesting(line string, i int) int {
 	return i
 }
 
-// skipComment returns the length of the part of s that is in a comment, which s starts or continues.
-func (e *End) skipComment(s string) (n int) {
+// SkipComment returns the length of the part of s that is in a comment, which s starts or continues.
+func (e *End) SkipComment(s string) (n int) {
 	n, e.comments = SkipComment(s, e.comments)
 	e.inside = 0
 	if e.comments > 0 {
 		e.inside = '*'
 	}
 	return n
-}
-
-// endsAfterComment reports whether line starts with a comment whose nested ones are not closed, and
-// ends the statement after its first */, as in SELECT 1 /* files/*.kv */;
-func endsAfterComment(line string) bool {
-	_, open := SkipComment(line, 0)
-	return open > 0 && new(End).In(line) >= 0
 }

@@ -117,7 +117,7 @@ func (l *lexer) skipSpace() {
 		case isComment(l.rest) && (r != '#' || !l.isWire):
 			line, _, _ := strings.Cut(l.rest, "\n")
 			l.skip(len(line))
-		case strings.HasPrefix(l.rest, "/*") && strings.Contains(l.rest[2:], "*/"):
+		case strings.HasPrefix(l.rest, "/*") && CommentLen(l.rest) > 0:
 			l.skip(CommentLen(l.rest))
 		default:
 			return
@@ -125,14 +125,10 @@ func (l *lexer) skipSpace() {
 	}
 }
 
-// CommentLen returns the length of the block comment at the start of s, or 0 if s has no */.
-// Comments nest. If the nested ones are not all closed in s, the first */ ends the comment.
+// CommentLen returns the length of the block comment at the start of s, or 0 if it is not closed. Comments nest.
 func CommentLen(s string) int {
 	if n, depth := SkipComment(s, 0); depth == 0 {
 		return n
-	}
-	if i := strings.Index(s[len("/*"):], "*/"); i >= 0 {
-		return i + len("/**/")
 	}
 	return 0
 }
@@ -247,7 +243,7 @@ func (l *lexer) sign() {
 }
 
 const (
-	unclosedComment = "this comment is not closed with */"
+	unclosedComment = "this comment is not closed with */ (each /* in it needs its own */)"
 	notUTF8         = " is not UTF-8: save the script as UTF-8"
 )
 

@@ -1,5 +1,7 @@
 package parse
 
+import "slices"
+
 // Nesting follows the tokens of a statement, to find the semicolons that do not end it:
 //
 //	CREATE PROCEDURE p() BEGIN ATOMIC DELETE FROM t; DELETE FROM u; END;
@@ -7,17 +9,17 @@ package parse
 //
 // The zero value is at the start of a statement.
 type Nesting struct {
-	// allowsEarlyEnd lets END close a body whose last statement has no semicolon, as psql does. A server would
-	// take that END for the name of a column.
-	allowsEarlyEnd bool
+	// isScript selects the rules of psql: a BEGIN without ATOMIC also opens a body, and END closes a body whose last
+	// statement has no semicolon. A server would take that END for the name of a column.
+	isScript bool
 
-	head         head
-	followsBegin bool // the previous token is BEGIN
-	expectsName  bool // the previous token is AS or a dot
-	startsInner  bool // the next token starts a statement of a body
+	head        head
+	previous    Token // the latest token of a routine that is outside parentheses
+	closedBody  bool  // that token has closed a body
+	startsInner bool  // the next token starts a statement of a body
 
 	parentheses int
-	bodies      int // the open BEGIN ATOMIC
+	bodies      int // the open BEGIN
 	cases       int // the open CASE in the current statement of a body
 }
 
@@ -27,6 +29,7 @@ type head uint8
 const (
 	headNone    head = iota
 	headCreate       // CREATE [OR REPLACE], before the kind of object
+	headDefiner      // CREATE DEFINER = user, as MySQL has it before the kind of object
 	headRoutine      // a function, a procedure or a trigger
 	headRule
 	headOther // it cannot contain statements
@@ -38,15 +41,21 @@ func (h head) after(t Token) head {
 		return headCreate
 	case h == headNone:
 		return headOther
-	case h != headCreate, t.IsWord("OR"), t.IsWord("REPLACE"), t.IsWord("CONSTRAINT"):
+	case h != headCreate && h != headDefiner:
 		return h
-	case t.IsWord("FUNCTION"), t.IsWord("PROCEDURE"), t.IsWord("TRIGGER"):
+	case t.isAnyWord("FUNCTION", "PROCEDURE", "PROC", "TRIGGER"):
 		return headRoutine
+	case h == headDefiner, t.IsWord("DEFINER"):
+		return headDefiner
+	case t.isAnyWord("OR", "REPLACE", "ALTER", "CONSTRAINT", "TEMP", "TEMPORARY"):
+		return h
 	case t.IsWord("RULE"):
 		return headRule
 	}
 	return headOther
 }
+
+func (t Token) isAnyWord(keywords ...string) bool { return slices.ContainsFunc(keywords, t.IsWord) }
 
 // Add advances over the next token.
 func (n *Nesting) Add(t Token) {
@@ -64,25 +73,45 @@ func (n *Nesting) Add(t Token) {
 
 // trackBodies advances over a token of a routine that is outside parentheses.
 func (n *Nesting) trackBodies(t Token) {
-	isFirst := n.startsInner
+	isFirst, followsEnd := n.startsInner, n.closedBody
 	n.startsInner = false
+	n.closedBody = false
 	switch {
-	case t.IsWord("ATOMIC") && n.followsBegin:
-		n.bodies++
-		n.startsInner = true
 	case t.IsSign(";"):
 		n.cases = 0
 		n.startsInner = true
-	case n.bodies == 0 || n.expectsName:
+	case n.expectsName():
+	case n.opensBody(t):
+		n.bodies++
+		n.startsInner = true
+	// The END of END IF has closed a control statement, so the body is still open.
+	case n.isScript && followsEnd && t.isAnyWord("IF", "CASE", "LOOP", "WHILE", "REPEAT", "FOR"):
+		n.bodies++
+	case n.bodies == 0:
 	case t.IsWord("CASE"):
 		n.cases++
 	case t.IsWord("END") && n.cases > 0:
 		n.cases--
-	case t.IsWord("END") && (isFirst || n.allowsEarlyEnd):
+	case t.IsWord("END") && (isFirst || n.isScript):
 		n.bodies--
+		n.closedBody = true
 	}
-	n.followsBegin = t.IsWord("BEGIN")
-	n.expectsName = t.IsWord("AS") || t.IsSign(".")
+	n.previous = t
+}
+
+// expectsName reports whether the next token of a routine is a name, even if it is spelled like a keyword.
+func (n *Nesting) expectsName() bool {
+	if n.bodies > 0 {
+		return n.previous.IsSign(".") || n.previous.IsWord("AS")
+	}
+	return n.previous.IsSign(".") || n.previous.isAnyWord("FUNCTION", "PROCEDURE", "TRIGGER", "OF", "ON")
+}
+
+func (n *Nesting) opensBody(t Token) bool {
+	if n.isScript {
+		return t.IsWord("BEGIN")
+	}
+	return t.IsWord("ATOMIC") && n.previous.IsWord("BEGIN")
 }
 
 // InParentheses reports whether a parenthesis is open.

@@ -16,13 +16,13 @@ var fragments = []string{
 	"/*", "*/", "/*;*/", "*", "/", "-", "(a)", "é",
 }
 
-// splitLines splits a query as a script in the postgres dialect is split.
+// splitLines splits a query as a script is split.
 func splitLines(query string) (statements []string) {
-	end, text := parse.NewEnd(true), ""
+	end, text := parse.End{}, ""
 	for line := range strings.SplitSeq(query, "\n") {
 		for n := end.In(line); n >= 0; n = end.In(line) {
 			statements = append(statements, text+line[:n])
-			end, text, line = parse.NewEnd(true), "", line[n+1:]
+			end, text, line = parse.End{}, "", line[n+1:]
 		}
 		text += line + "\n"
 	}
@@ -47,36 +47,16 @@ func tokensOf(statements []string) (all []string) {
 // continued matches an E string that goes on in a second one on a later line.
 var continued = regexp.MustCompile(`(?s)^E'.*'(\s|--[^\n]*)*\n\s*'`)
 
-// isAmbiguous reports whether the splitters may differ on a query. It then has a lexical error;
-// a name with $ or a continued string, which conclave's SQL lacks; or a comment that scripts end at
-// its first */ because the statement ends on that line.
+// isAmbiguous reports whether the splitters may differ on a query. It then has a lexical error, or
+// a name with $ or a continued string, which conclave's SQL lacks.
 func isAmbiguous(query string) bool {
-	scanner := parse.NewScanner(query, false)
-	for from := 0; ; from = scanner.Offset() {
-		t, ok := scanner.Next()
-		if ok && (t.Class == parse.Unclosed || strings.HasPrefix(query[t.Offset:], "/*")) ||
-			t.Class == parse.Word && strings.Contains(t.Text, "$") ||
-			continued.MatchString(query[t.Offset:scanner.Offset()]) {
+	for t, source := range parse.Scan(query, false) {
+		hasDollar := t.Class == parse.Word && strings.Contains(t.Text, "$")
+		if t.Class == parse.Unclosed || hasDollar || continued.MatchString(source) {
 			return true
 		}
-		for gap := query[from:t.Offset]; gap != ""; {
-			line, _, _ := strings.Cut(query[t.Offset-len(gap):], "\n")
-			n := 1
-			if strings.HasPrefix(gap, "--") {
-				n = len(line)
-			} else if strings.HasPrefix(gap, "/*") {
-				var open int
-				n, open = parse.SkipComment(gap, 0)
-				if open > 0 || n > len(line) && new(parse.End).In(line) >= 0 {
-					return true
-				}
-			}
-			gap = gap[n:]
-		}
-		if !ok {
-			return false
-		}
 	}
+	return false
 }
 
 // FuzzSplittersAgree compares the splitters of the proxy, the embedded server and scripts.

@@ -25,8 +25,8 @@ type Unit struct {
 	// shown that by starting another statement.
 	First, Last int
 
-	// BodyEnd is the last line that has a part of a dollar-quoted or ATOMIC body. It is 0 unless a statement of
-	// several lines has such a body.
+	// BodyEnd is the last line that has a part of a body: a dollar quote, the statements of a routine, or a block
+	// comment. It is 0 unless the unit has such a body, and several lines.
 	BodyEnd int
 }
 

@@ -127,9 +127,3 @@ func ForCutValue(value string, c Comment) Warning {
 	return newf(codeIgnoredText, "the value is %s, without %s, because # starts a comment%s",
 		kvtext.Clip(value), kvtext.Clip(c.Text), c.describeStatements())
 }
-
-// ForPathOperator returns the warning for a comment in SQL that begins like the operator #- or #>.
-func ForPathOperator(comment string) Warning {
-	return newf(codeIgnoredText, "%s is ignored, because # starts a comment. For the operator, write %s CAST(path AS text[])",
-		kvtext.Clip(comment), comment[:len("#-")])
-}
