@@ -74,7 +74,7 @@ func TestCommandLines(t *testing.T) {
 		"play --speed 3 a -- --x":    `play ["a" "--x"]`,
 		"--loud play a":              `play ["a"]`,
 		"--speed=3 play a":           `play ["a"]`,
-		"play -o=x a -o -json":       `play ["a"]`,
+		"play -o=-json a -o x":       `play ["a"]`,
 		"play -o= a":                 `play ["a"]`,
 		"-e -echo":                   `e=["-echo"]`,
 		"__complete a":               `run ["__complete" "a"]`,

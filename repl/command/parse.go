@@ -104,10 +104,32 @@ func (t Table) checkSpelling(c *Command, flags *pflag.FlagSet, args []string) ([
 		case hasValue:
 			args[i] = "--" + strings.TrimLeft(args[i], "-") // pflag reads -o= as the value "="
 		case f.NoOptDefVal == "":
-			i++ // the next argument is the value, whatever it looks like
+			i++ // the next argument is the value
+			if i < len(args) {
+				if err := checkPathValue(c, f.Name, args[i]); err != nil {
+					return nil, err
+				}
+			}
 		}
 	}
 	return args, nil
+}
+
+// pathValues has the names that the help gives to a flag's value if that is a file or a folder.
+var pathValues = []string{"FILE", "DIR", "FOLDER", "RUBRIC"}
+
+// checkPathValue refuses a separate value that looks like a flag, if the flag name takes a file or a folder. Otherwise
+// `--data --json` would create a folder called --json.
+func checkPathValue(c *Command, name, value string) error {
+	if len(value) < 2 || value[0] != '-' {
+		return nil
+	}
+	valueName, _ := flagHelp(c.flags(&repl.Options{}).Lookup(name))
+	if !slices.Contains(pathValues, valueName) {
+		return nil
+	}
+	return fmt.Errorf("%[1]s needs a value: %[1]s %[2]s. If %[3]s is the name, write ./%[3]s",
+		spelling(name), valueName, lang.Escape(value))
 }
 
 // unknownFlag returns the error for a flag that c does not take, with a suggestion if possible.
