@@ -520,7 +520,7 @@ func TestLevelInInitFileWithPostgres(t *testing.T) {
 	url := startPostgres(t)
 	for text, upstream := range map[string]*string{
 		"SET default_transaction_isolation = serializable": &url,
-		"CONCLAVE SET isolation serializable":              nil,
+		"CONCLAVE SET mode locking":                        nil,
 	} {
 		opts := races("add 1 1")
 		opts.Init = []string{filepath.Join(t.TempDir(), "level.sql")}

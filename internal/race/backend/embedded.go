@@ -74,7 +74,15 @@ func (e *embedded) Close() error {
 	return nil
 }
 
-func (e *embedded) save(_ context.Context, b *Backend) error {
+func (e *embedded) save(ctx context.Context, b *Backend) error {
+	level, err := b.query(ctx, "SHOW default_transaction_isolation")
+	if err != nil {
+		return fmt.Errorf("cannot read the default isolation level: %w", err)
+	}
+	if c := &b.initial.catalog; level[0][0][0] != "read committed" {
+		c.HasFixedSnapshots = true
+		clear(c.Keys)
+	}
 	e.db.RecordAccesses()
 	e.saved, e.tables = e.db.Values(), map[string]*sqlschema.Table{}
 	for name := range b.Initial {

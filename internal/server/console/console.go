@@ -94,6 +94,9 @@ type console struct {
 	isEstablished bool
 	keepsHistory  bool
 	initLimits    []verdict.Limit
+
+	hasInitIsolation bool   // the initialization has run SET isolation
+	defaultIsolation string // see database.Console
 }
 
 func (c *console) Cluster() *engine.Cluster  { return c.sessions.Cluster() }
@@ -125,6 +128,9 @@ func (c *console) Source(file string) (err error) {
 
 func (c *console) Establish() error {
 	c.isEstablished = true
+	if c.hasInitIsolation {
+		c.defaultIsolation = sqlLevels[lang.Isolation(c.sessions.Setting("isolation"))]
+	}
 	return c.Cluster().Tooling().Establish()
 }
 

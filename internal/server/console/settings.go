@@ -8,14 +8,25 @@ import (
 	"conclave/repl/lang"
 )
 
-// This file finds the settings that have no effect on a server.
+// This file finds the settings that have no effect on a server, and the default level of its SQL connections.
 
 func (c *console) KeepHistory()                { c.keepsHistory = true }
 func (c *console) InitLimits() []verdict.Limit { return c.initLimits }
 
+func (c *console) DefaultIsolation() string { return c.defaultIsolation }
+
+// sqlLevels has SQL's name of each value of SET isolation.
+var sqlLevels = map[lang.Isolation]string{
+	lang.ReadCommitted: "read committed", lang.Snapshot: "repeatable read", lang.Serializable: "serializable",
+}
+
 // reviewSet is called for each SET, from a connection, the dashboard or an --init file. It returns
 // what limitOfSet does, and remembers the limits of the initialization.
 func (c *console) reviewSet(st lang.Set) (limit verdict.Limit, isIgnored bool) {
+	if st.Name == "isolation" && !c.isEstablished {
+		c.hasInitIsolation = true
+		return nil, false
+	}
 	limit, isIgnored = c.limitOfSet(st)
 	if limit != nil && !c.isEstablished && !slices.Contains(c.initLimits, limit) {
 		c.initLimits = append(c.initLimits, limit)

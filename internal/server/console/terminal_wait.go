@@ -210,7 +210,7 @@ func (t *terminal) leaveDecidedTxn(txn uint64) {
 	name := phrase.Txn(txn)
 	status, _ := lang.ParseLine("STATUS "+name, 1)
 	r := t.runQuietly(status[0].Node)
-	if r.Outcome == view.OutcomeCommitted || r.Outcome == view.OutcomeAborted {
+	if r.Outcome == view.OutcomeCommitted || r.Outcome == view.OutcomeAborted || r.Outcome == view.OutcomePartial {
 		r.Rows = nil
 		r.Notes = append(r.Notes, "interrupted too late: it had been decided")
 	} else {

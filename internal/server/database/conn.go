@@ -129,6 +129,10 @@ func (db *DB) Connect(identity Identity, client Client, functions conn.Functions
 	c.SQL.Env.Poll = c.Poll
 	c.SQL.Memory.Budget = db.config.Memory
 	c.SQL.Open(catalogSource{c}, c, functions)
+	if level := db.console.DefaultIsolation(); level != "" {
+		_ = c.SQL.Set("default_transaction_isolation", level, false) // the level is valid
+		c.SQL.KeepAsInitial()
+	}
 	db.conns = append(db.conns, c)
 	return c
 }

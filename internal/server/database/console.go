@@ -64,6 +64,8 @@ type Console interface {
 	Establish() error
 	// InitLimits returns the limits of the settings that the initialization has made.
 	InitLimits() []verdict.Limit
+	// DefaultIsolation returns SQL's name of the level that the initialization has chosen with SET isolation, or "".
+	DefaultIsolation() string
 	// KeepHistory makes SET history unable to shorten the history.
 	KeepHistory()
 	// Advance advances virtual time, and Settle runs the events that are due.

@@ -142,6 +142,27 @@ func TestFailingInit(t *testing.T) {
 	}
 }
 
+func TestIsolationOfInitIsTheDefault(t *testing.T) {
+	for script, want := range map[string]string{
+		"CONCLAVE SET isolation serializable":                          "serializable",
+		"CONCLAVE SET isolation snapshot":                              "repeatable read",
+		"CONCLAVE SET dialect conclave; CONCLAVE SET dialect postgres": "read committed",
+	} {
+		db, err := database.Open(database.Config{
+			Language: console.New(session.Config{}),
+			Init:     func(db *database.DB) error { return RunScript(db, "init.sql", script) },
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		serveDB(t, db, Config{}).connect().script("SHOW transaction_isolation => " + want + `
+			SET default_transaction_isolation = 'read uncommitted'; SHOW default_transaction_isolation => ~read uncommitted
+			RESET ALL => RESET
+			BEGIN => BEGIN
+			SHOW transaction_isolation => ` + want)
+	}
+}
+
 func TestActivityOfConnections(t *testing.T) {
 	s := startServer(t, Config{})
 	a, b := s.connect(), s.connect()
