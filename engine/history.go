@@ -362,7 +362,8 @@ func (c *Cluster) SetInvariant(inv Invariant) error {
 // unknown once a checkpoint has dropped its records and its writes have been overwritten. Under
 // Percolator, an abandoned transaction stays in doubt until a read resolves its locks.
 //
-// With Options.KeepOutcomes, a commit or abort that was reported to the client takes precedence.
+// The outcome is partial if the protocol has let only some participants commit. Otherwise, with
+// Options.KeepOutcomes, a commit or abort that was reported to the client takes precedence.
 // Nothing is kept after ErrOutcomeUnknown, so call Status soon after the recovery.
 func (c *Cluster) Status(number uint64) (StatusView, error) {
 	defer lock(c).Unlock()

@@ -1,6 +1,9 @@
 package engine
 
 import (
+	"slices"
+
+	"conclave/engine/internal/effect"
 	"conclave/engine/internal/participant"
 	"conclave/engine/tooling"
 )
@@ -12,6 +15,18 @@ type Tooling struct{ cluster *Cluster }
 
 // Tooling returns the operations that are outside the supported API.
 func (c *Cluster) Tooling() Tooling { return Tooling{c} }
+
+// TraceEventNames returns the names of the trace's events, except for crash points and the given
+// kinds.
+func TraceEventNames(except ...effect.What) (names []string) {
+	for kind := range effect.NumEventKinds {
+		event := effect.Event{What: kind}
+		if name := event.Name(); name != "" && !slices.Contains(except, kind) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
 
 // Pointee returns nil pointers to the engine's one struct with an unsafe.Pointer, and to the type
 // behind it. BACK and EXPLORE restore memory by reflection, which cannot see that type. They

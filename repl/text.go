@@ -249,6 +249,8 @@ func (t *Text) appendStatus(dst []byte, r *session.Result, notes []string) []byt
 		head, style = "in doubt", amber
 	case "unknown":
 		style = amber
+	case "partial":
+		style = red
 	}
 	detail := lang.Escape(r.Subject)
 	if r.HasPhases && r.CommitTS != 0 {

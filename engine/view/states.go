@@ -48,6 +48,7 @@ const (
 const (
 	OutcomeCommitted = "committed"
 	OutcomeAborted   = "aborted"
+	OutcomePartial   = "partial" // committed on some participants only, so a retry is not safe
 	OutcomeActive    = "active"
 	OutcomeInDoubt   = "indoubt"
 	OutcomeUnknown   = "unknown"

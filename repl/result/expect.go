@@ -29,6 +29,9 @@ var outcomeWords = []struct {
 	{lang.WordUnknown, view.OutcomeUnknown},
 }
 
+// expectPartial matches the outcome partial. It is not a keyword, so `GET k => partial` compares a value.
+const expectPartial lang.ExpectValue = "PARTIAL"
+
 // Fits reports whether the result matches one alternative of an expectation.
 func (r *Result) Fits(want lang.Expectation) bool {
 	switch want := want.(type) {
@@ -44,6 +47,9 @@ func (r *Result) Fits(want lang.Expectation) bool {
 		}
 		return (r.Rows != nil || r.Pairs != nil) && want.N.In(n, n)
 	case lang.ExpectValue:
+		if r.Outcome == view.OutcomePartial {
+			return strings.EqualFold(string(want), string(expectPartial))
+		}
 		return r.HasValue && !r.Value.Null && r.Value.S == string(want) ||
 			r.Rows.matchesScalar(string(want))
 	case lang.ExpectPairs:
@@ -112,6 +118,17 @@ func (r *Result) Mismatch(st lang.Expect) string {
 		message += fmt.Sprintf(" %s is a keyword. To compare the value, put it in quotes: => %q", keyword, value)
 	}
 	return message
+}
+
+// AmbiguousOK is the error message for an OK that is not in capitals, and follows a read of one value.
+const AmbiguousOK = `after a read of a value, ok is ambiguous: write => "ok" to compare the value, or => OK for any success.`
+
+// ReadsOneValue reports whether r is the result of a GET, or of SQL that returns at most one cell.
+func ReadsOneValue(r *Result) bool {
+	if _, isGet := r.Stmt.(lang.Get); isGet {
+		return true
+	}
+	return lang.TreeOf(r.Stmt) != nil && r.Rows != nil && len(r.Rows.Columns) == 1 && len(r.Rows.Rows) <= 1
 }
 
 // singleValue returns the value of a result such as GET's, or of a SELECT of one cell, or else "".
@@ -208,6 +225,8 @@ func expectationFor(r *Result) lang.Expectation {
 		return pairs
 	case r.Anomalies != nil:
 		return lang.ExpectPass{}
+	case r.Outcome == view.OutcomePartial:
+		return expectPartial
 	}
 	for _, w := range outcomeWords {
 		if w.outcome == r.Outcome {

@@ -48,7 +48,7 @@ func (p player) recordAbort(txn *playedTxn) {
 func (p player) recordOutcome(number int, id uint64) bool {
 	status, _ := p.sess.store.Status(id)
 	switch status.Outcome {
-	case view.OutcomeCommitted:
+	case view.OutcomeCommitted, view.OutcomePartial:
 		p.recordEnd(play.Commit, number, id)
 	case view.OutcomeAborted:
 		p.recordEnd(play.Abort, number, id)

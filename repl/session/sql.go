@@ -306,6 +306,8 @@ func (c catalogStore) Outcome(txn uint64) catalog.Outcome {
 		return catalog.Committed
 	case v.Outcome == view.OutcomeAborted:
 		return catalog.Aborted
+	case v.Outcome == view.OutcomePartial: // only the stored data shows which changes have taken effect
+		return catalog.Forgotten
 	// If every node is up and none knows the transaction, its record has been discarded.
 	case err != nil, v.Outcome == view.OutcomeUnknown && len(c.LiveNodes()) == len(c.NodeNames()):
 		return catalog.Forgotten

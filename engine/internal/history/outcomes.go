@@ -24,6 +24,7 @@ type part struct {
 	rangeID    base.RangeID
 	key        string
 	isReported bool // the client was told that this part has committed
+	isRejected bool // this part has failed or was never sent, so it cannot commit
 }
 
 // pageRows is the number of rows in a page.

@@ -88,7 +88,7 @@ func TestStatusFromRecords(t *testing.T) {
 		{"H6: abort is not presumed", three, "prepared 1, resolve-commit 1 5", "indoubt"},
 		{"E3: only the primary aborts", protocol.Percolator, "prepared 2, resolve-commit 2 5", "indoubt"},
 		{"H4: sides can differ", three, "prepared 1, committed 1 7, aborted 2, down 2",
-			"committed @7 split"},
+			"partial split"},
 		{"D7: an operator makes no split", three, "prepared 1, committed 1 7, resolve-abort 2",
 			"committed @7"},
 	} {

@@ -30,6 +30,7 @@ type evidence struct {
 	nodeDown       bool        // some node is not up
 	truncated      bool        // a checkpoint since its BEGIN may have dropped its records
 	sendsParts     bool        // under protocol none, its coordinator is still committing its parts
+	isResolving    bool        // its coordinator is still asking a participant for the outcome
 	lacksPart      bool        // under protocol none, some part is not known to have committed
 }
 
@@ -111,6 +112,15 @@ func (st *Store) Status(id base.TxnID, active bool) view.Status {
 	if v.Outcome == view.OutcomeAborted && slices.ContainsFunc(st.parts[id], isReported) {
 		v.Split = true
 	}
+	// Under protocol none, a part that has not replied may have committed, or may yet commit.
+	isSettled := v.Outcome == view.OutcomeCommitted || v.Outcome == view.OutcomeAborted ||
+		(v.Outcome == view.OutcomeUnknown && hasAllRecords && !ev.isResolving)
+	isReportedPartial := slices.ContainsFunc(st.parts[id], isReported) &&
+		slices.ContainsFunc(st.parts[id], func(p part) bool { return p.isRejected })
+	if (v.Split && isSettled) || isReportedPartial {
+		v.Outcome, v.CommitTS, v.Phases = view.OutcomePartial, 0, -1
+		v.Split = true
+	}
 	return v
 }
 
@@ -137,6 +147,7 @@ func (st *Store) Outcome(id base.TxnID, active bool) string {
 	}
 	switch {
 	case !slices.ContainsFunc(st.World.Nodes[1:], isLarge), ev.sendsParts, st.parts[id] != nil:
+	case ev.committed && ev.aborted: // it may be partial
 	case ev.committed:
 		return view.OutcomeCommitted
 	case ev.aborted:
@@ -287,7 +298,9 @@ func (ev *evidence) addTxnTables(n *node.Node, id base.TxnID) {
 			ev.aborted = true
 		case t.Phase == txn.Notifying:
 			ev.committed, ev.commitTS = true, t.CommitTS()
-		case t.Phase != txn.Resolving && t.Phase != txn.Ended:
+		case t.Phase == txn.Resolving:
+			ev.isResolving = true
+		case t.Phase != txn.Ended:
 			ev.active, ev.sendsParts = true, t.Phases() == 1 && t.NumParticipants() > 1
 		}
 	}

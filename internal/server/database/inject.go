@@ -108,7 +108,9 @@ func (db *DB) resolveOutcomes() bool {
 	cluster := db.cluster()
 	return db.faults.Resolve(func(id uint64) fault.Outcome {
 		switch outcome := cluster.Outcome(id); {
-		case outcome == view.OutcomeCommitted:
+		case outcome == view.OutcomeCommitted,
+			// A retry would repeat some of its writes.
+			outcome == view.OutcomePartial:
 			return fault.Committed
 		case outcome == view.OutcomeAborted,
 			// No node has a record of it, so it is presumed aborted.

@@ -256,7 +256,7 @@ var outcomeNames = map[string]string{"rolledback": "rolled back", view.OutcomeIn
 
 // outcomeStatus has the status of each outcome of a result.
 var outcomeStatus = map[string]scene.Status{
-	view.OutcomeCommitted: scene.Succeeded, view.OutcomeAborted: scene.Failed,
+	view.OutcomeCommitted: scene.Succeeded, view.OutcomeAborted: scene.Failed, view.OutcomePartial: scene.Failed,
 	view.OutcomeInDoubt: scene.Unresolved, view.OutcomeUnknown: scene.Unresolved,
 }
 
