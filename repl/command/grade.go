@@ -62,7 +62,7 @@ entered, or --verify has failed; 2 bad rubric, roster or usage.`,
 			f.BoolVar(&g.details, "details", false, "list errors and failed tasks (default for one file)")
 			f.BoolVar(&g.events, "events", false, "list the events that a rubric's EVENT can match")
 			f.StringVar(&g.verify, "verify", "", "test the rubric on `DIR`/right and DIR/wrong")
-			f.Func("timeout", "`TIME` limit of each submission (default 10s)", flagvalue.Duration(&g.timeout))
+			f.Func("timeout", "processor `TIME` of each submission (default 10s)", flagvalue.Duration(&g.timeout))
 			f.Func("memory", "let each submission use `SIZE` of memory (512MB)", g.setMemory)
 		},
 		Run: g.run,

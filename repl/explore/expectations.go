@@ -9,6 +9,7 @@ import (
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
+	"conclave/repl/result"
 	"conclave/repl/session"
 	"conclave/util/text/phrase"
 )
@@ -20,6 +21,9 @@ import (
 
 // expectations holds the expectations of a script.
 type expectations struct {
+	// hasLowerCaseOK has the statements with such an expectation; see lang.Spelling.
+	hasLowerCaseOK map[lang.Pos]bool
+
 	of        map[lang.Pos][]lang.Expect      // by the position of the statement that they refer to
 	written   map[lang.Pos][]lang.Expectation // all alternatives, also those that are not checked
 	checkable int
@@ -29,7 +33,8 @@ type expectations struct {
 // readExpectations finds the expectations in stmts. run lists the statements that the model checker
 // runs.
 func readExpectations(stmts, run []lang.Statement) expectations {
-	e := expectations{of: map[lang.Pos][]lang.Expect{}, written: map[lang.Pos][]lang.Expectation{}}
+	e := expectations{of: map[lang.Pos][]lang.Expect{}, written: map[lang.Pos][]lang.Expectation{},
+		hasLowerCaseOK: map[lang.Pos]bool{}}
 	current, last := mainSession, map[string]lang.Statement{}
 	for _, st := range stmts {
 		name := cmp.Or(st.Session, current)
@@ -40,6 +45,9 @@ func readExpectations(stmts, run []lang.Statement) expectations {
 			current = node.Session
 		case lang.Expect:
 			e.add(node, last[name], run)
+			if st.Spelling.HasLowerCaseOK {
+				e.hasLowerCaseOK[last[name].Pos] = true
+			}
 		default:
 			if !lang.RowOf(node).Does.Has(trait.KeepsLastResult) { // SAY and its like have no result
 				last[name] = st
@@ -95,6 +103,10 @@ func (run *runner) checkExpectations(st *lang.Statement, r *session.Result) {
 		return
 	}
 	for _, expect := range run.program.expectations.of[st.Pos] {
+		if run.program.expectations.hasLowerCaseOK[st.Pos] && result.ReadsOneValue(r) {
+			run.failExpectation(st, expect, result.AmbiguousOK)
+			return
+		}
 		if !slices.ContainsFunc(expect.Alternatives, r.Fits) {
 			run.failExpectation(st, expect, r.Mismatch(expect))
 			return

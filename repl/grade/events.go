@@ -85,6 +85,7 @@ type loggedTxn struct {
 	// As indexes into eventLog.events:
 	writes     map[string][]int // the writes of each key that are not undone, oldest first
 	savepoints map[string]int   // the first event after each savepoint
+	reads      map[string][]int // the reads of each key, oldest first, without those of scans
 }
 
 // readOp returns the op of a read of key.
@@ -174,7 +175,8 @@ func (l *eventLog) addTraced(e *engine.TraceView) {
 	c := cells{colOp: e.Event, colTxn: phrase.Txn(e.Txn), colNode: e.Node, colKey: e.Key()}
 	t := l.txns[c[colTxn]]
 	if t == nil {
-		t = &loggedTxn{id: e.Txn, writes: map[string][]int{}, savepoints: map[string]int{}}
+		t = &loggedTxn{id: e.Txn, writes: map[string][]int{}, savepoints: map[string]int{},
+			reads: map[string][]int{}}
 		if e.Txn != 0 {
 			l.txns[c[colTxn]] = t
 			l.add(e.Seq, cells{colOp: "begin", colTxn: c[colTxn], colNode: e.Node})
@@ -215,17 +217,19 @@ func (l *eventLog) addReply(e *engine.TraceView, t *loggedTxn, c cells) {
 	if op := replyOps[e.ReplyType()]; op != "" {
 		add(op, "", "")
 	}
-	if e.ReplyType() != view.ReplyOK && e.ReplyType() != view.ReplyValue {
-		return
-	}
+	hasSucceeded := e.ReplyType() == view.ReplyOK || e.ReplyType() == view.ReplyValue
 	d := operation.Named(request.statement)
 	result := operation.Returned(e)
-	// A read event needs the value that was read, which the trace lacks for an INCR.
-	switch {
-	case d.Returns == operation.OldValue:
-		add(t.readOp(request.key), request.key, result.String())
-	case d.Has(operation.FieldOld):
-		add(t.readOp(request.key), request.key, operation.FieldOld.In(t.op).String())
+	if d.ReadsOneKey() && (hasSucceeded || operation.HasRejectedValue(e)) {
+		value := "" // the trace lacks the value that an INCR or a CPUT has read; finishReads adds it
+		if d.Returns == operation.OldValue {
+			value = result.String()
+		}
+		t.reads[request.key] = append(t.reads[request.key], len(l.events))
+		add(t.readOp(request.key), request.key, value)
+	}
+	if !hasSucceeded {
+		return
 	}
 	if d.Writes() {
 		// Log every write as overwritten; finishTxn relabels the last one of each key.
@@ -280,13 +284,28 @@ func (l *eventLog) finishTxn(t *loggedTxn, h *engine.HistoryTxn, cluster *engine
 			l.events[list[len(list)-1]].cells[colOp] = "write"
 		}
 	}
+	l.finishReads(t, h)
 	if t.unknownSeq == 0 {
 		return
 	}
-	// A commit counts even if its client was not told.
-	if status, _ := cluster.Status(t.id); status.Outcome == view.OutcomeCommitted {
+	// A commit counts even if its client was not told, and even if it is partial.
+	status, _ := cluster.Status(t.id)
+	if status.Outcome == view.OutcomeCommitted || status.Outcome == view.OutcomePartial {
 		t.outcome = engine.HistoryCommitted.String()
 		l.add(t.unknownSeq, cells{colOp: "commit", colTxn: phrase.Txn(t.id)})
+	}
+}
+
+// finishReads takes the values that t's read events lack from the history, which has the reads in the same order.
+func (l *eventLog) finishReads(t *loggedTxn, h *engine.HistoryTxn) {
+	for _, op := range h.Ops {
+		reads := t.reads[op.Key]
+		if op.Kind != engine.HistoryRead || len(reads) == 0 {
+			continue
+		}
+		value := &l.events[reads[0]].cells[colValue]
+		*value = cmp.Or(*value, operation.Value{Data: op.Value, Exists: !op.None}.String())
+		t.reads[op.Key] = reads[1:]
 	}
 }
 

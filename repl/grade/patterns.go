@@ -104,6 +104,11 @@ func parsePattern(kind string, expect lang.Expect, bound map[string]bool) (patte
 			}
 			terms = append(terms, t)
 		}
+		if kind != kindNoRow {
+			if err := checkVocabulary(terms); err != nil {
+				return p, err
+			}
+		}
 		p.alternatives = append(p.alternatives, terms)
 	}
 	return p, nil

@@ -7,6 +7,7 @@ import (
 	"encoding/gob"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -31,6 +32,10 @@ const (
 	DefaultMemory  = 512 // MiB
 )
 
+// stallFactor is how many times its timeout the parent waits for a worker. A worker enforces the timeout itself, in
+// processor time, so it takes this long only if it gets almost none.
+const stallFactor = 30
+
 // maxWorkers bounds the memory of all workers together.
 const maxWorkers = 4
 
@@ -38,11 +43,11 @@ const maxWorkers = 4
 type Grader struct {
 	Rubric  *Rubric
 	Cluster session.Config // only Nodes, Replicas, Seed, Sites and Splits are used
-	Timeout time.Duration
-	Memory  int           // in MiB
-	Events  bool          // each Result includes the event log
-	Files   *class.Reader // that has listed the submissions
-	Args    []string      // the arguments that make this program call Work if IsWorker
+	Timeout time.Duration  // of processor time
+	Memory  int            // in MiB
+	Events  bool           // each Result includes the event log
+	Files   *class.Reader  // that has listed the submissions
+	Args    []string       // the arguments that make this program call Work if IsWorker
 }
 
 // Run grades the submissions in parallel, and calls report for each result in their order. It stops
@@ -128,8 +133,12 @@ func (g *Grader) gradeOn(w *worker, reader *submissionReader, file string) (resu
 		result, err = w.grade(delivery{Path: file, Contents: src}, policy)
 		return err
 	}
-	if reason := g.call(w, exchange, g.Timeout); reason != "" {
-		return g.Rubric.zeroScore(file, reason), nil
+	err = g.call(w, exchange, g.Timeout)
+	switch {
+	case errors.Is(err, errStalled):
+		return g.Rubric.ungraded(file, err), nil
+	case err != nil:
+		return g.Rubric.zeroScore(file, err.Error()), nil
 	}
 	return result, w
 }
@@ -188,14 +197,14 @@ func (g *Grader) startWorker() (*worker, error) {
 	}
 	w.encoder, w.decoder = gob.NewEncoder(in), gob.NewDecoder(out)
 	job := assignment{
-		RubricFile: g.Rubric.File, RubricSource: g.Rubric.Source,
+		RubricFile: g.Rubric.File, RubricSource: g.Rubric.Source, Timeout: g.Timeout,
 		Memory: uint64(g.Memory) << 20, Nodes: g.Cluster.Nodes, Replicas: g.Cluster.Replicas,
 		Seed: g.Cluster.Seed, Splits: g.Cluster.Splits, Sites: g.Cluster.Sites, Events: g.Events,
 	}
 	var setupErr string
 	exchange := func() error { return w.send(job, &setupErr) }
-	if reason := g.call(w, exchange, max(g.Timeout, DefaultTimeout)); reason != "" {
-		return nil, fmt.Errorf("%s: the set-up fails: %s", g.Rubric.File, reason)
+	if err := g.call(w, exchange, job.setupTimeout()); err != nil {
+		return nil, fmt.Errorf("%s: the set-up fails: %w", g.Rubric.File, err)
 	}
 	if setupErr != "" {
 		w.stop()
@@ -204,26 +213,32 @@ func (g *Grader) startWorker() (*worker, error) {
 	return w, nil
 }
 
-// call runs an exchange with w. If that fails or does not end in time, w is stopped, and call returns
-// the reason.
-func (g *Grader) call(w *worker, exchange func() error, timeout time.Duration) (reason string) {
-	timer := time.AfterFunc(timeout, func() { _ = w.cmd.Process.Kill() })
+// errStalled means that a worker has not ended, although it has processor time left.
+var errStalled = errors.New("it got too little processor time; grade it again when the machine is less busy")
+
+// call runs an exchange with w, for which w has the given timeout. If the exchange fails or stalls, w is stopped, and
+// call returns the reason.
+func (g *Grader) call(w *worker, exchange func() error, timeout time.Duration) error {
+	maxWait := min(max(timeout, time.Second), math.MaxInt64/stallFactor) * stallFactor
+	timer := time.AfterFunc(maxWait, func() { _ = w.cmd.Process.Kill() })
 	err := exchange()
-	timedOut := !timer.Stop()
-	if err == nil && !timedOut {
-		return ""
+	hasStalled := !timer.Stop()
+	if err == nil && !hasStalled {
+		return nil
 	}
 	w.stop()
 	crash, _, _ := strings.Cut(w.stderr.String(), "\n")
 	switch {
-	case timedOut:
-		return fmt.Sprintf("timeout: it ran for more than %s", timeout)
+	case w.cmd.ProcessState.ExitCode() == exitTimeout:
+		return fmt.Errorf("timeout: it ran for more than %s", timeout)
 	case w.cmd.ProcessState.ExitCode() == exitMemory:
-		return fmt.Sprintf("memory limit: it needs more than %d MiB", g.Memory)
+		return fmt.Errorf("memory limit: it needs more than %d MiB", g.Memory)
+	case hasStalled:
+		return errStalled
 	case strings.Contains(crash, "memory"): // the Go runtime's "out of memory"
-		return "memory limit: the system has no more"
+		return errors.New("memory limit: the system has no more")
 	}
-	return strings.TrimSuffix(fmt.Sprintf("crashed (%s): %s", w.cmd.ProcessState, crash), ": ")
+	return errors.New(strings.TrimSuffix(fmt.Sprintf("crashed (%s): %s", w.cmd.ProcessState, crash), ": "))
 }
 
 // stop ends the process and waits for it. w may be nil.

@@ -10,6 +10,8 @@ import (
 	"unicode"
 
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
+	"conclave/repl/result"
 	"conclave/util/text/lazy"
 	"conclave/util/text/textfile"
 )
@@ -76,6 +78,9 @@ func ParseRubric(file string, src []byte) (*Rubric, error) {
 	if err := r.readMarkers(); err != nil {
 		return nil, err
 	}
+	if err := r.checkOKs(stmts); err != nil {
+		return nil, err
+	}
 	task := -1 // the index of the task that contains st; -1 before the first
 	for _, st := range stmts {
 		for task+1 < len(r.Tasks) && r.Tasks[task+1].line < st.Pos.Line {
@@ -111,6 +116,26 @@ func ParseRubric(file string, src []byte) (*Rubric, error) {
 		}
 	}
 	return r, nil
+}
+
+// checkOKs refuses a lower-case ok after a GET or a SELECT. Left to the run, it would cost every student the task.
+func (r *Rubric) checkOKs(stmts []lang.Statement) error {
+	current, isAfterRead := "", map[string]bool{} // by session
+	for _, st := range stmts {
+		name := cmp.Or(st.Session, current)
+		switch node := st.Node.(type) {
+		case lang.Use:
+			current = node.Session
+		case lang.Get, lang.Select:
+			isAfterRead[name] = true
+		default:
+			if st.Spelling.HasLowerCaseOK && isAfterRead[name] {
+				return r.errorAt(st.Pos.Line, "%s", result.AmbiguousOK)
+			}
+			isAfterRead[name] = isAfterRead[name] && lang.RowOf(node).Does.Has(trait.KeepsLastResult)
+		}
+	}
+	return nil
 }
 
 // script returns the rubric with EXPECT in place of the keywords that only a rubric has, and

@@ -84,8 +84,14 @@ type attempt struct {
 	result   Result
 	log      *eventLog // nil unless the rubric needs it
 
-	errors    []string       // of the submission's lines; "" for one that it expected
+	errors    []lineError    // of the submission's lines
 	lastError map[string]int // the index in errors of each session's last result, if that failed
+}
+
+// lineError is an error of a line of the submission.
+type lineError struct {
+	code, text string
+	isExpected bool // an EXPECT of the submission has matched it
 }
 
 // start prepares the run of a submission.
@@ -141,8 +147,6 @@ func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, 
 			a.result.Events = append(a.result.Events, clip(e.String()))
 		}
 	}
-	errs := slices.DeleteFunc(a.errors, func(text string) bool { return text == "" })
-	a.result.Errors, a.result.NumErrors = errs[:min(len(errs), maxErrors)], len(errs)
 	a.readFile = session.ReadScript
 	a.sess.SetPolicy(session.KeepGoing)
 	a.runTask(Task{stmts: a.rubric.prologue}) // it earns no points, so its outcome is ignored
@@ -156,7 +160,23 @@ func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, 
 		}
 		a.result.Tasks = append(a.result.Tasks, outcome)
 	}
+	a.reportErrors()
 	return a.result
+}
+
+// reportErrors puts the submission's unexpected errors into its result, which must have its score. At full marks it
+// omits those that are the outcome of a transaction, such as CONFLICT, because the tasks have required or allowed them.
+func (a *attempt) reportErrors() {
+	hasFullMarks := a.result.Score == a.rubric.MaxScore()
+	for _, e := range a.errors {
+		if e.isExpected || (hasFullMarks && errcode.IsTransient(e.code)) {
+			continue
+		}
+		a.result.NumErrors++
+		if len(a.result.Errors) < maxErrors {
+			a.result.Errors = append(a.result.Errors, e.text)
+		}
+	}
 }
 
 // runSubmission runs the lines of src as the prompt would.
@@ -224,7 +244,7 @@ func (a *attempt) runLine(stmts []lang.Statement) {
 	})
 }
 
-// trackError records the error of a statement, and erases it if an EXPECT then matches it. EXPECT
+// trackError records the error of a statement, and marks it if an EXPECT then matches it. EXPECT
 // tests the session's last result, so the error stands once another statement has replaced that
 // result.
 func (a *attempt) trackError(r *session.Result) {
@@ -239,7 +259,7 @@ func (a *attempt) trackError(r *session.Result) {
 		a.lastError[r.Session] = len(a.errors)
 		a.addError(r.Line, r.Error.Code, r.Error.Message)
 	case isExpectation && hasFailed:
-		a.errors[last] = ""
+		a.errors[last].isExpected = true
 	case !lang.RowOf(r.Stmt).Does.Has(trait.KeepsLastResult):
 		delete(a.lastError, r.Session)
 	}
@@ -253,7 +273,8 @@ func (a *attempt) place() session.Place {
 }
 
 func (a *attempt) addError(line int, code, message string) {
-	a.errors = append(a.errors, clip(fmt.Sprintf("line %d: %s: %s", line, code, message)))
+	text := clip(fmt.Sprintf("line %d: %s: %s", line, code, message))
+	a.errors = append(a.errors, lineError{code: code, text: text})
 }
 
 // runTask runs all statements of a task. It fails if an expectation does not hold, or if a file of

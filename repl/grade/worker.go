@@ -19,13 +19,17 @@ import (
 )
 
 // A worker is a child process that grades submissions (students' scripts) against a rubric, one at
-// a time. Its parent (pool.go) sends gob values to its standard input, and kills it at the timeout.
+// a time. Its parent (pool.go) sends gob values to its standard input. The worker exits at a limit of
+// memory or processor time.
 
 // workerVariable is set in the environment of a worker process.
 const workerVariable = "CONCLAVE_GRADE_WORKER"
 
-// exitMemory is the exit code of a worker that has exceeded its memory limit.
-const exitMemory = 3
+// The exit codes of a worker that has exceeded a limit.
+const (
+	exitMemory  = 3
+	exitTimeout = 4
+)
 
 // assignment is the first value that a worker receives. It replies with the error of the rubric's
 // set-up, or "". After that it receives submissions, and sends replies.
@@ -33,6 +37,7 @@ type assignment struct {
 	RubricFile   string
 	RubricSource []byte
 	Memory       uint64 // in bytes
+	Timeout      time.Duration
 	Events       bool
 
 	Nodes, Replicas int
@@ -40,6 +45,9 @@ type assignment struct {
 	Splits          []string
 	Sites           lang.Sites
 }
+
+// setupTimeout returns the timeout of the rubric's set-up alone.
+func (a *assignment) setupTimeout() time.Duration { return max(a.Timeout, DefaultTimeout) }
 
 // delivery is a file that the parent has read for a worker: a submission, or a file that the worker has
 // asked for. So a worker opens no archive, and its memory does not depend on the size of the class.
@@ -89,7 +97,7 @@ func Work(config session.Config, in io.Reader, out io.Writer) error {
 	rubric, err := ParseRubric(job.RubricFile, job.RubricSource)
 	if err == nil {
 		rubric.listsEvents = job.Events
-		_, err = rubric.start(config)
+		limitTime(job.setupTimeout(), func() { _, err = rubric.start(config) })
 	}
 	if err != nil {
 		return encoder.Encode(err.Error())
@@ -106,7 +114,9 @@ func Work(config session.Config, in io.Reader, out io.Writer) error {
 	}
 	// The empty string tells the parent that the set-up has succeeded.
 	for err = encoder.Encode(""); err == nil; {
-		result := rubric.gradeScript(config, <-files, readFile)
+		script := <-files
+		var result Result
+		limitTime(job.Timeout, func() { result = rubric.gradeScript(config, script, readFile) })
 		if memoryInUse() > job.Memory/8 { // the next submission must not pay for this one's garbage
 			debug.FreeOSMemory()
 		}
@@ -136,6 +146,25 @@ func (r *Rubric) ungraded(file string, err error) Result {
 	result := r.zeroScore(file, "not graded: "+err.Error())
 	result.Ungraded = true
 	return result
+}
+
+// limitTime runs work, and exits the process once that has used limit of processor time, so that the load of the
+// machine changes no grade. The garbage collector's threads count too, so work may also take limit of elapsed time.
+func limitTime(limit time.Duration, work func()) {
+	const minInterval = 5 * time.Millisecond
+	start, done := processorTime(), make(chan struct{})
+	defer close(done)
+	go func() {
+		for left := limit; left > 0; left = limit - (processorTime() - start) {
+			select {
+			case <-done:
+				return
+			case <-time.After(max(left, minInterval)):
+			}
+		}
+		os.Exit(exitTimeout)
+	}()
+	work()
 }
 
 // limitMemory exits the process once it uses more than limit bytes. The garbage collector's own

@@ -31,9 +31,14 @@ func loggingWorker(dir string) {
 	}
 	_ = out.Encode(setupError)
 	for file := new(delivery); in.Decode(file) == nil; {
-		if file.Path != "hangs" {
-			_ = out.Encode(reply{Result: &Result{File: os.Args[0], Score: 1}})
+		if file.Path == "hangs" {
+			limitTime(job.Timeout, func() {
+				for {
+					processorTime()
+				}
+			})
 		}
+		_ = out.Encode(reply{Result: &Result{File: os.Args[0], Score: 1}})
 	}
 }
 
@@ -85,6 +90,16 @@ func TestNoSubmissionStartsAfterReportStops(t *testing.T) {
 	})
 	if err != nil || count == len(files) {
 		t.Errorf("%d workers, %v", count, err)
+	}
+}
+
+// If the time without a processor counted, limitTime would end the test binary.
+func TestTimeWithoutAProcessorDoesNotCount(t *testing.T) {
+	const limit = 100 * time.Millisecond
+	start := processorTime()
+	limitTime(limit, func() { <-time.After(2 * limit) })
+	if used := processorTime() - start; used >= limit {
+		t.Errorf("an idle process has used %v", used)
 	}
 }
 

@@ -69,6 +69,11 @@ func parseAlternative(c *cursor) Expectation {
 	return ExpectValue(c.take().text)
 }
 
+// isLowerCaseOK reports whether t is the keyword OK, not in capitals.
+func isLowerCaseOK(t token) bool {
+	return t.kind == kWord && t.text != string(WordOK) && strings.EqualFold(t.text, string(WordOK))
+}
+
 // parseError consumes the code after ERROR, if there is one.
 func parseError(c *cursor) Expectation {
 	if c.more() && c.peek().kind != kPipe {

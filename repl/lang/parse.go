@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -339,6 +340,8 @@ func (p *Parser) parse(at Pos, toks []token, arrow bool) {
 	}
 	c.end()
 	if c.err == nil {
+		_, isExpect := st.Node.(Expect)
+		st.Spelling.HasLowerCaseOK = isExpect && slices.ContainsFunc(toks, isLowerCaseOK)
 		p.accept(&st, toks)
 		return
 	}

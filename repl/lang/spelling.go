@@ -10,6 +10,8 @@ type Spelling struct {
 	Arithmetic *[]warning.Assignment
 	// NamesReadUncommitted means that the statement asks for that level, and gets READ COMMITTED.
 	NamesReadUncommitted bool
+	// HasLowerCaseOK means that an EXPECT has the keyword OK, not in capitals. It may be meant as a value.
+	HasLowerCaseOK bool
 	// IsFollowed means that a later statement of its line changes state, and so is the first that BACK undoes.
 	IsFollowed bool
 }

@@ -138,7 +138,8 @@ var inspectRows = []Row{
 		Example: "PUT bob 1; TRACE 20"},
 	{Form: "STATUS [txn]", Stmt: Status{}, Does: Inspects | Portable,
 		Text: "Shows the outcome of a transaction (by default this session's last) and its record " +
-			"in each node's log.",
+			"in each node's log. The outcome is committed, aborted, partial (committed on some " +
+			"participants only, so do not retry it), indoubt, active or unknown.",
 		Example: "PUT bob 1; STATUS T1 => COMMITTED"},
 	{Form: "DIAGRAM [txn] [TO file]", Stmt: Diagram{}, Does: Inspects,
 		Text: "Draws the messages of a transaction (by default this session's last) as a " +
@@ -172,10 +173,11 @@ var checkRows = []Row{
 		Text: "Asserts the last result of this session; `statement => expectation` is a " +
 			"shorthand. Separate alternatives with | and white space around it. An expectation is one " +
 			"of: OK, COMMITTED, ABORTED, ROLLEDBACK, INDOUBT, ACTIVE, UNKNOWN, WAITING, NIL, EMPTY; " +
+			"PARTIAL, after STATUS; " +
 			"PHASES n; ROWS n; a value (quoted if it is one of these words or contains =); the pairs " +
 			"of a SCAN, k=v k=v ...; column=value ..., which must all match one row of a table; ERROR " +
 			"CODE; ERROR alone, for any code but SYNTAX, UNSUPPORTED, EXPECTATION and NO_SUCH_...; " +
-			"CHECK PASS; CHECK ANOMALY name.",
+			"CHECK PASS; CHECK ANOMALY name. After a read of one value, OK must be in capitals.",
 		Example: `PUT ann 5; PUT "bob b" "1 2"; SCAN a c => ann=5 "bob b"="1 2"`},
 	{Form: "CHECK [STRICT] [SNAPSHOT | SERIALIZABLE]", Stmt: Check{}, Does: Inspects | Portable,
 		Text: "Checks the history that clients observed. Each transaction is checked against its " +

@@ -108,9 +108,6 @@ func (t *table) keptGrade(row csvfile.Row) string {
 func (t *table) whyNotEntered(row csvfile.Row, g Grade) string {
 	old := row.Cell(t.gradeColumn)
 	points, isPoints := parsePoints(old)
-	most, hasMaximum := parsePoints(t.maxGrade())
-	// Moodle skips a grade above the maximum, and Brightspace caps it. The others take it as extra credit.
-	enforcesMaximum := t.platform == class.Moodle || t.platform == class.Brightspace
 	items := strings.FieldsFunc(row.Cell(t.columnOf(scale)), func(r rune) bool { return r == '\n' || r == '\r' })
 	switch {
 	case !isPoints && !isBlank(old):
@@ -122,8 +119,6 @@ func (t *table) whyNotEntered(row csvfile.Row, g Grade) string {
 		return "Moodle takes only the items of the assignment's scale. Change its grade type to Point"
 	case t.platform == class.Moodle && fold(row.Cell(t.columnOf(canChange))) == "no":
 		return "the grade of " + t.describe(row) + " is locked in Moodle"
-	case enforcesMaximum && hasMaximum && g.Score > most:
-		return fmt.Sprintf("%s takes at most %v. Raise the assignment's maximum, and export again", t.platform, most)
 	}
 	return ""
 }

@@ -134,8 +134,13 @@ func (r *Roster) Write(a Assignment, grades []Grade, w io.Writer) bool {
 		say("no grade is entered: %v", paths.Cause(err))
 		return false
 	}
-	c := r.plan(grades)
 	column := fmt.Sprintf("column %d, %q", r.gradeColumn+1, r.gradeTitle())
+	if most, hasMaximum := parsePoints(r.maxGrade()); hasMaximum && most != a.MaxScore {
+		say("no grade is entered, because %s, has the maximum %v, but these grades are out of %v", column, most, a.MaxScore)
+		say("give the assignment the maximum %v, and export the file again", a.MaxScore)
+		return false
+	}
+	c := r.plan(grades)
 	if conflict := cmp.Or(c.conflict, r.conflictWithBackups(a.Name)); conflict != "" {
 		say("nothing is changed, because %s, may be another assignment's: %s", column, conflict)
 		if r.isExport() {
@@ -170,9 +175,6 @@ func (r *Roster) Write(a Assignment, grades []Grade, w io.Writer) bool {
 	}
 	if r.feedbackColumn < 0 && r.columnOf(feedback) >= 0 {
 		say("no feedback is entered, because no column is this grade's, as %q would be", "Feedback "+r.gradeTitle())
-	}
-	if most, hasMaximum := parsePoints(r.maxGrade()); hasMaximum && most != a.MaxScore {
-		say("warning: its maximum grade is %v, but these grades are out of %v, and are not scaled", most, a.MaxScore)
 	}
 	say("entered %s of %s in %s", phrase.Number(c.entered), phrase.Count(len(grades), "grade"), column)
 	return c.problems == nil

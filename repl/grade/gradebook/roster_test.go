@@ -57,10 +57,10 @@ func TestRosters(t *testing.T) {
 	change := regexp.MustCompile(`\{(.*?)→(.*?)\}`)
 	for n, c := range []struct{ files, column, roster, report string }{
 		{"Jo Doe_17_assignsubmission_file/a.kv", "", `Identifier,"Full name",Grade,"Maximum Grade","Online text",Feedback comments
-"Participant 7","Jo Doe",4.00,100.00,"a ""b"",
+"Participant 7","Jo Doe",4.00,10.00,"a ""b"",
 c",
-"Participant 17","Jo Doe",{→2.5},100.00,=1,"Late.{ [conclave: 0/10]→ FEEDBACK}"
-`, "maximum grade is 100"},
+"Participant 17","Jo Doe",{→2.5},10.00,=1,"Late.{ [conclave: 0/10]→ FEEDBACK}"
+`, "entered 1 of 1"},
 		{"Zoé_3_assignsubmission_file/a.kv", "", `Identifiant,Nom complet,Note,Note maximale,Dernière modification (note),Commentaires
 Participant3,Zoé,{→"2,5"},"10,00",-,{→"FEEDBACK"}`, "1 of 1"},
 		{"doejo_LATE_103_9003_a.kv", "hw 2", `Student,ID,SIS Login ID,HW 1 (51),HW 2 (52),Current Score
@@ -90,7 +90,7 @@ Participant3,Zoé,{→"2,5"},"10,00",-,{→"FEEDBACK"}`, "1 of 1"},
 		{"jo.kv", "", "Username,Grade,Feedback\njo,{→2.5},=A1", "because it is a formula"},
 		{"jo.kv|al.kv", "", "Username,Grade\njo,2.50\nal,{→2.5}\ncy,7", "cy (line 4), who keeps 7"},
 		{"jo.kv", "", "Identifier,Full name,Grade,Scale\nParticipant 1,Jo,{1→2.5},\"1\n2.5\"", "2.5 replaces 1"},
-		{"HW_jo" + attempt + "_a.kv", "", "Username,HW [Total Pts: 2 Score] |2\njo,{1→2.5}", "maximum grade is 2"},
+		{"HW_jo" + attempt + "_a.kv", "", "Username,HW [Total Pts: 10 Score] |2\njo,{1→2.5}", "2.5 replaces 1"},
 		{"jdoe/answer.kv|jdoe/report.pdf", "", "sep=;\nStudents;;\nLogin; Score;Room\n jdoe ;{→2,5};\n;;\n", "1 of 1"},
 	} {
 		before := change.ReplaceAllString(c.roster, "$1")
@@ -137,9 +137,13 @@ func TestRosterIsNeverGuessed(t *testing.T) {
 		{"jo.kv", "Grade", "Name,Grade\njo,=1+2", "has =1+2"},
 		{"jo.kv", "", "Identifier,Full name,Grade,Scale\nParticipant 1,Jo,,\"Fail\nPass\"", "scale"},
 		{"jo.kv", "", "Identifiant,Nom,Note,Barème,Modification (note)\nParticipant1,Jo,,\"Non\nOui\"", "scale"},
-		{"jo.kv", "", "Identifier,Full name,Grade,Maximum Grade\nParticipant 1,Jo,,2.00", "Moodle takes at most 2"},
+		{"jo.kv", "", "Identifier,Full name,Grade,Maximum Grade\nParticipant 1,Jo,,2.00", "the maximum 2, but"},
+		{"jo.kv", "", "Identifier,Full name,Grade,Maximum Grade\nParticipant 1,Jo,,100.00",
+			"the maximum 100, but these grades are out of 10"},
+		{"jo.kv", "", "Student,ID,A (1)\nPoints Possible,,100\njo,1,", "the maximum 100, but"},
+		{"jo.kv", "", "Username,HW [Total Pts: 20 Score] |2\njo,", "the maximum 20, but"},
 		{"jo.kv", "", "Identifier,Full name,Grade,Grade can be changed\nParticipant 1,Jo,,No", "locked"},
-		{"jo.kv", "", "Username,A Points Grade <Numeric MaxPoints:2>,End-of-Line Indicator\n#jo,,#", "at most 2"},
+		{"jo.kv", "", "Username,A Points Grade <Numeric MaxPoints:2>,End-of-Line Indicator\n#jo,,#", "the maximum 2, but"},
 		{"HW_j_doe_attempt_2026-10-01-10-00-00_a.kv", "", "Username,HW |1\ndoe,3", "matches nobody"},
 		{"jo.kv", "3", "Name,Email,1,2\njo,,8,9", `column 3 has the header "1"`},
 		{"jo.kv", "", "Name,Grade,2\njo,8,9", `add --column "Grade"`},
