@@ -57,7 +57,7 @@ func openEnvironment(ctx context.Context, opts *Options, config session.Config, 
 	if err != nil {
 		return nil, err
 	}
-	e.initNotes = files.Notes(opts.Upstream != nil)
+	e.initNotes = files.Notes()
 	e.db.InitLimits = append(files.Limits(), e.db.InitLimits...)
 	e.gate = gate.New(e.db.Endpoint.Database, e.db.Handle)
 	e.gate.IsMalformed = e.db.IsMalformed

@@ -39,7 +39,7 @@ func openEmbedded(o *repl.Options, opts Options, address *net.TCPAddr) (*instanc
 		Language: console.New(o.Config()), Faults: opts.Faults, Init: scripts.RunEmbedded,
 		Level: cmp.Or(opts.Check, database.DefaultLevel), Check: opts.Check != "",
 		Memory: newBudget(o, opts.Memory), Backups: session.AtHome(opts.Backups),
-		AllowsKeyWrites: opts.AllowKeyWrites,
+		AllowsKeyWrites: opts.AllowKeyWrites, Folder: o.Data,
 	})
 	if err != nil {
 		return nil, err

@@ -222,7 +222,7 @@ func readScripts(names []string, notes io.Writer, isUpstream bool) (initfile.Fil
 		}
 	}
 	files, err := initfile.Read(names, isUpstream)
-	for _, note := range files.Notes(isUpstream) {
+	for _, note := range files.Notes() {
 		fmt.Fprintln(notes, "conclave:", note)
 	}
 	return files, err

@@ -35,6 +35,7 @@ type embedded struct {
 func OpenEmbedded(ctx context.Context, config session.Config, files initfile.Files) (*Backend, error) {
 	db, err := database.Open(database.Config{
 		Language: console.New(config), Level: database.DefaultLevel, Init: files.RunEmbedded,
+		UsesDefaultDatabase: true,
 	})
 	if err != nil {
 		return nil, err

@@ -11,6 +11,7 @@
 //	datadir.go    group commit, and what else differs with --data
 //	sequences.go  counters that are stored ahead, with --data
 //	conn.go       one connection, and what the system catalog reads of it
+//	aliases.go    the names that reach the default database
 //	statement.go  running a SQL statement on the engine; txn.go has its transaction
 //	failure.go    failed statements
 //	wait.go       blocking, cancelling, and sharing the mutex
@@ -55,6 +56,11 @@ type Config struct {
 	Memory *memory.Budget // of all connections; nil for no limit
 	// AllowsKeyWrites lets every user write and lock the keys that belong to no table.
 	AllowsKeyWrites bool
+	// UsesDefaultDatabase is for `conclave race`, which compares only the tables of the default database. Every name
+	// that was never created reaches that, and a \connect of Init stays in it.
+	UsesDefaultDatabase bool
+	// Folder is the data folder of the cluster, or "".
+	Folder string
 	// Backups is the folder in which BACKUP creates its folders, or "" to refuse it.
 	Backups string
 	// Init fills a new DB, at the start and for each RESET. It may be nil. It does not run on
@@ -65,6 +71,7 @@ type Config struct {
 // DB is a cluster with its connections. It is safe for concurrent use.
 type DB struct {
 	config    Config
+	aliases   *aliases
 	closed    chan struct{} // closed by Close
 	hasClosed atomic.Bool   // says the same, and is quicker to read
 
@@ -115,6 +122,10 @@ func Open(config Config) (*DB, error) {
 	if db.console, err = db.build(); err != nil {
 		return nil, err
 	}
+	if err := db.aliases.open(config.Folder, db.console.Recovered() != ""); err != nil {
+		_ = db.console.Close() // the first error is the one to report
+		return nil, err
+	}
 	numLogged := HistoryLimit + HistoryLimit/50 // the engine keeps a few more than its limit
 	if config.Check {
 		numLogged += HistoryLimit * maxGrowth / 100
@@ -130,7 +141,7 @@ func Open(config Config) (*DB, error) {
 func newDB(config Config) *DB {
 	db := &DB{
 		config: config, closed: make(chan struct{}), plans: exec.NewPlanCache(),
-		prepared: map[string]preparedBy{}, checkTurn: make(chan struct{}, 1),
+		prepared: map[string]preparedBy{}, checkTurn: make(chan struct{}, 1), aliases: new(aliases),
 	}
 	db.checkTurn <- struct{}{}
 	return db
@@ -146,7 +157,8 @@ func (db *DB) build() (Console, error) {
 	if db.config.Check {
 		console.KeepHistory()
 	}
-	private := newDB(Config{Language: db.config.Language})
+	private := newDB(Config{Language: db.config.Language, UsesDefaultDatabase: db.config.UsesDefaultDatabase})
+	private.aliases = db.aliases
 	private.console, private.faults = console, fault.NewInjector(fault.Config{})
 	private.clock.start(private.tick)
 	defer private.clock.timer.Stop()

@@ -74,7 +74,12 @@ func (db *DB) backup() (name string, _ *sqlerr.Error) {
 	cluster := db.cluster()
 	db.mu.Unlock()
 	name = time.Now().UTC().Format("20060102T150405.000000Z")
-	switch err := cluster.Backup(filepath.Join(db.config.Backups, name)); {
+	folder := filepath.Join(db.config.Backups, name)
+	err := cluster.Backup(folder)
+	if err == nil {
+		err = db.aliases.copyTo(folder)
+	}
+	switch {
 	case errors.Is(err, engine.ErrUnsupported):
 		return "", sqlerr.New(sqlerr.FeatureNotSupported, "%v", err)
 	case err != nil:

@@ -15,21 +15,48 @@ import (
 // This file has what concerns several connections: their databases and their locks.
 
 // SelectDatabase must be called before the first statement. A name that was never created stands for
-// the default database.
+// the default database if it is built in, the user's own, or an alias.
 func (c *Conn) SelectDatabase() *sqlerr.Error {
 	c.lock()
 	defer c.db.unlock()
-	key, objects := schema.DatabaseKey(c.Database), c.db.console.Catalog()
-	c.SQL.Env.Database = ""
-	if !objects.Knows(key) {
+	return c.selectDatabase(true)
+}
+
+// SelectDatabaseOfScript is SelectDatabase for a \connect in a file of Config.Init. It adds no alias once the default
+// database has objects, because the file expects a database without those.
+func (c *Conn) SelectDatabaseOfScript() *sqlerr.Error {
+	c.lock()
+	defer c.db.unlock()
+	isEmpty := !slices.ContainsFunc(c.db.console.Catalog().Objects(&c.SQL.Txn), func(t *schema.Table) bool {
+		return t.Database() == "" && !t.Is(parse.ClassDatabase)
+	})
+	if !c.db.config.UsesDefaultDatabase {
+		return c.selectDatabase(isEmpty)
+	}
+	isStillDefault := isBuiltInName(c.Database) && c.db.aliases.isEmpty()
+	if isStillDefault || c.db.aliases.admit(c.Database, isEmpty) == nil {
 		return nil
 	}
-	switch t := objects.Look(&c.SQL.Txn, key); {
+	return sqlerr.New(sqlerr.FeatureNotSupported, "race works in one database, and %q would be a second one.", c.Database).
+		Advise("Leave out the statements of the other database.")
+}
+
+func (c *Conn) selectDatabase(mayAddAlias bool) *sqlerr.Error {
+	key, objects := schema.DatabaseKey(c.Database), c.db.console.Catalog()
+	c.SQL.Env.Database = ""
+	var t *schema.Table
+	if objects.Knows(key) {
+		t = objects.Look(&c.SQL.Txn, key)
+	}
+	switch {
 	case t.Is(parse.ClassDatabase):
 		c.SQL.Env.Database = key
 	case t != nil && t.IsDropped:
 		return sqlerr.New(sqlerr.InvalidCatalogName, "database %q does not exist", c.Database).
 			Advise("It has been dropped. CREATE DATABASE creates it again.")
+	case c.db.config.UsesDefaultDatabase, isBuiltInName(c.Database), c.Database == c.User:
+	default:
+		return c.db.aliases.admit(c.Database, mayAddAlias)
 	}
 	return nil
 }

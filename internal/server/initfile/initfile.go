@@ -47,11 +47,9 @@ func Read(names []string, isUpstream bool) (files Files, err error) {
 }
 
 // Notes returns a note for each command of psql that will be skipped.
-func (files Files) Notes(isUpstream bool) (notes []string) {
+func (files Files) Notes() (notes []string) {
 	for _, f := range files {
-		script := statement.NewScript(f.Name, f.SQL)
-		script.RefusesConnect = isUpstream
-		notes = append(notes, script.Notes()...)
+		notes = append(notes, statement.NewScript(f.Name, f.SQL).Notes()...)
 	}
 	return notes
 }

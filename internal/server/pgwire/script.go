@@ -2,6 +2,7 @@ package pgwire
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"net"
 	"strings"
@@ -12,30 +13,48 @@ import (
 	"conclave/internal/server/database"
 	"conclave/internal/server/statement"
 	"conclave/sql/conn"
+	"conclave/sql/sqlerr"
 )
 
 // RunScript runs a .sql file, as statement.Script reads it.
 func RunScript(db *database.DB, name, script string) error {
-	input := new(scriptInput)
-	c := newConnection(New(db, Config{}), input)
-	c.backend.SetMaxBodyLen(0) // no limit: the data of a COPY is one message
-	c.connect(database.Identity{User: "conclave", Database: "conclave", Application: "init",
-		IsAdmin: true})
-	defer c.db.Close()
-	return statement.NewScript(name, script).Run(scriptSession{c, input})
+	s := &scriptSession{server: New(db, Config{}), input: new(scriptInput)}
+	s.open("conclave")
+	defer func() { s.c.db.Close() }()
+	return statement.NewScript(name, script).Run(s)
 }
 
-// scriptSession is the statement.Session of a connection.
+// scriptSession is the statement.Session of a connection, and its statement.Connector.
 type scriptSession struct {
-	c     *connection
-	input *scriptInput
+	server *Server
+	c      *connection
+	input  *scriptInput
 }
 
-func (scriptSession) HasEscapes() bool { return false }
-func (s scriptSession) InBlock() bool  { return s.c.sql.InBlock() }
+func (s *scriptSession) open(databaseName string) {
+	s.c = newConnection(s.server, s.input)
+	s.c.backend.SetMaxBodyLen(0) // no limit: the data of a COPY is one message
+	s.c.connect(database.Identity{User: "conclave", Database: databaseName, Application: "init", IsAdmin: true})
+}
 
-func (s scriptSession) Exec(st statement.Statement, data string) error {
-	db := s.c.server.db
+func (*scriptSession) HasEscapes() bool { return false }
+func (s *scriptSession) InBlock() bool  { return s.c.sql.InBlock() }
+
+func (s *scriptSession) Connect(databaseName string) error {
+	s.c.db.Close()
+	s.open(cmp.Or(databaseName, s.c.db.Database))
+	if err := s.c.db.SelectDatabaseOfScript(); err != nil {
+		return scriptError(err)
+	}
+	return nil
+}
+
+func scriptError(err *sqlerr.Error) error {
+	return fmt.Errorf("%s (SQLSTATE %s)", strings.TrimSpace(err.What+" "+hintOf(err)), err.State)
+}
+
+func (s *scriptSession) Exec(st statement.Statement, data string) error {
+	db := s.server.db
 	for _, text := range conn.Split(st.Text, db) { // several, if a command has a lone parenthesis
 		if st, err := conn.Parse(text, db); err == nil {
 			if command, is := st.Command.(*database.Command); is && command.ChangesServer() {
@@ -44,7 +63,7 @@ func (s scriptSession) Exec(st statement.Statement, data string) error {
 		}
 		s.input.load(data)
 		if err := s.c.handleQuery(text); err != nil {
-			return fmt.Errorf("%s (SQLSTATE %s)", strings.TrimSpace(err.What+" "+hintOf(err)), err.State)
+			return scriptError(err)
 		}
 		s.c.flush()
 	}

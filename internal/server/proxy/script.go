@@ -20,9 +20,7 @@ func RunScript(ctx context.Context, config *pgconn.Config, name, text string) er
 	}
 	defer conn.Close(ctx)
 	defer context.AfterFunc(ctx, func() { conn.Conn().Close() })()
-	script := statement.NewScript(name, text)
-	script.RefusesConnect = true
-	err = script.Run(scriptSession{conn})
+	err = statement.NewScript(name, text).Run(scriptSession{conn})
 	return cmp.Or(ctx.Err(), err)
 }
 

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,16 +12,11 @@ import (
 	"conclave/sql/parse"
 )
 
-// harmlessCommands are the commands of psql that change no data.
-var harmlessCommands = strings.Fields(`\restrict \unrestrict \set \unset \c \connect \echo \qecho
-\warn \timing \pset \encoding \x \t \a \conninfo \d \dt \di \ds \dn \l`)
-
-// Script reads a .sql file as psql does. It skips the harmless commands of psql, and fails at the
-// others. The data of a COPY FROM STDIN starts on the next line, and ends at a line with `\.`.
+// Script reads a .sql file as psql does. It obeys \connect, skips the harmless commands of psql, and
+// fails at the others. The data of a COPY FROM STDIN starts on the next line, and ends at a line with `\.`.
 type Script struct {
-	// RefusesConnect makes \connect an error. On a real server, skipping it would run the rest of
-	// the file in the wrong database.
-	RefusesConnect bool
+	// session is nil while the script is read without running it.
+	session Session
 
 	name, text string
 	at         int // the offset of what has not been read
@@ -52,12 +48,19 @@ type Session interface {
 	InBlock() bool
 }
 
+// Connector is a Session that can change its database. In any other, \connect is an error.
+type Connector interface {
+	// Connect replaces the connection with a new one to a database, or to the current one if that is "".
+	Connect(database string) error
+}
+
 // Run runs the statements one at a time, and stops at the first error. An error names the file and
 // the line.
 func (s *Script) Run(session Session) error {
 	if strings.HasPrefix(s.text, "PGDMP") {
 		return fmt.Errorf("%s is an archive of pg_dump: convert it with pg_restore -f", s.name)
 	}
+	s.session = session
 	for {
 		st, ok, err := s.next(session.HasEscapes())
 		switch {
@@ -110,14 +113,14 @@ func (s *Script) next(hasEscapes bool) (Statement, bool, error) {
 			return st, true, nil
 		}
 		start := st.Offset + i
-		line, _, _ := strings.Cut(s.text[start:], "\n")
-		if err := s.skipCommand(strings.Fields(line)[0], start); err != nil {
-			return st, false, err
+		command, n := readCommand(s.text[start:])
+		if err := s.handleCommand(command, start); err != nil {
+			return st, false, fmt.Errorf("%s: %w", s.place(start), err)
 		}
 		if i == 0 {
-			s.at = start + len(line)
+			s.at = start + n
 		} else { // the statement goes on after it
-			s.text = s.text[:start] + strings.Repeat(" ", len(line)) + s.text[start+len(line):]
+			s.text = s.text[:start] + strings.Repeat(" ", n) + s.text[start+n:]
 		}
 	}
 	return Statement{}, false, nil
@@ -136,20 +139,39 @@ func commandOffset(text string, hasEscapes bool) int {
 	return -1
 }
 
-// skipCommand returns an error unless a command of psql can be skipped.
-func (s *Script) skipCommand(command string, offset int) error {
-	isConnect := command == `\c` || command == `\connect`
+// handleCommand obeys, skips or refuses the command of psql at an offset.
+func (s *Script) handleCommand(c command, offset int) error {
 	switch {
-	case !slices.Contains(harmlessCommands, command), isConnect && s.RefusesConnect:
-		return fmt.Errorf("%s: %.40s is a command of psql: run the file with psql -f",
-			s.place(offset), command)
-	case isConnect:
-		s.notes = append(s.notes, s.place(offset)+": skipped the psql command "+command+", so the later "+
-			"statements run in the default database, conclave. Connect to that database to find their tables")
-	case !strings.HasSuffix(command, "restrict"): // pg_dump writes those, not the user
-		s.notes = append(s.notes, s.place(offset)+": skipped the psql command "+command)
+	case c.isConnect():
+		return s.connect(c)
+	case !slices.Contains(harmlessCommands, c.name):
+		return errNeedsPsql(c)
+	case c.disablesAutocommit():
+		return errors.New("AUTOCOMMIT cannot be turned off: write BEGIN and COMMIT, or run the file with psql -f")
+	case !strings.HasSuffix(c.name, "restrict"): // pg_dump writes those, not the user
+		s.notes = append(s.notes, s.place(offset)+": skipped the psql command "+c.name)
 	}
 	return nil
+}
+
+func errNeedsPsql(c command) error {
+	return fmt.Errorf("%.40s is a command of psql: run the file with psql -f", c.name)
+}
+
+func (s *Script) connect(c command) error {
+	database, ok := c.database()
+	connector, canConnect := s.session.(Connector)
+	switch {
+	case s.session == nil:
+		return nil
+	case !canConnect:
+		return errNeedsPsql(c)
+	case !ok:
+		return fmt.Errorf("%s takes only the name of a database here: write that, or run the file with psql -f", c.name)
+	case s.session.InBlock():
+		return fmt.Errorf("%s would roll back the open transaction: add COMMIT before it", c.name)
+	}
+	return connector.Connect(database)
 }
 
 // cutCopyData returns the data of the COPY that has just been read.

@@ -18,6 +18,11 @@ type recorder struct {
 func (r *recorder) HasEscapes() bool { return r.hasEscapes }
 func (r *recorder) InBlock() bool    { return r.inBlock }
 
+func (r *recorder) Connect(database string) error {
+	r.ran = append(r.ran, "connect "+database)
+	return nil
+}
+
 func (r *recorder) Exec(st Statement, data string) error {
 	if st.Text == "FAIL" {
 		return errors.New("failed")
@@ -33,7 +38,11 @@ func (r *recorder) Exec(st Statement, data string) error {
 
 func TestScript(t *testing.T) {
 	utf16, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String("a é;\r\nb")
-	const in = "COPY t FROM stdin"
+	const (
+		in              = "COPY t FROM stdin"
+		onlyName        = " takes only the name of a database here: write that, or run the file with psql -f"
+		needsAutocommit = "x.sql:1: AUTOCOMMIT cannot be turned off: write BEGIN and COMMIT, or run the file with psql -f"
+	)
 	for text, want := range map[string]string{
 		"\ufeffa; b":                         "a|b",
 		"\\set a\rb;\rc":                     "b|c",
@@ -44,13 +53,24 @@ func TestScript(t *testing.T) {
 		in + "; FAIL;\n1\n\\.\n":                   in + "|<1\n>|x.sql:1: failed",
 		in + ";\n1":                                in + "|<1>",
 		in:                                         in + "|<>",
-		"a $$\ncopy x from stdin;\n\\i x\n$$;\nb":          `a $$ copy x from stdin; \i x $$|b`,
-		"\\restrict k\n\\echo it's\na\n\\echo ;\nb;\nFAIL": "a b|x.sql:6: failed",
-		"/* /* */\n\\i x */ a; \\c other\nb":               "a|b",
-		"SET standard_conforming_strings = off; a '\\';'":  `SET standard_conforming_strings = off|a '\';'`,
-		"a;\nb \\gset\n": `a|x.sql:2: \gset is a command of psql: run the file with psql -f`,
-		"BEGIN; a":       "BEGIN|a|x.sql: the file ends inside a transaction: add COMMIT",
-		"PGDMP\x01\x0e":  "x.sql is an archive of pg_dump: convert it with pg_restore -f",
+		"a $$\ncopy x from stdin;\n\\i x\n$$;\nb":            `a $$ copy x from stdin; \i x $$|b`,
+		"\\restrict k\n\\echo it's\na\n\\echo ;\nb;\nFAIL":   "a b|x.sql:6: failed",
+		"/* /* */\n\\i x */ a; \\c other\nb":                 "a|connect other|b",
+		`\connect -reuse-previous=on "dbname='It\'s ""x""'"`: `connect It's "x"`,
+		"\\c \"My db\" ann\n\\c B;\r\n\\c\n\\c -":            "connect My db|connect B|connect |connect ",
+		`\echo '\c a' \c b \\ c`:                             "connect b|c",
+		`\c b ann elsewhere`:                                 `x.sql:1: \c` + onlyName,
+		`\c "dbname=b port=1"`:                               `x.sql:1: \c` + onlyName,
+		`\c :name`:                                           `x.sql:1: \c` + onlyName,
+		`BEGIN; \c b`:                                        `BEGIN|x.sql:1: \c would roll back the open transaction: add COMMIT before it`,
+		"\\set AUTOCOMMIT on\na":                             "a",
+		"\\set AUTOCOMMIT off\na":                            needsAutocommit,
+		"\\set x 1 \\set AUTOCOMMIT '0'\na":                  needsAutocommit,
+		"\\unset AUTOCOMMIT\na":                              needsAutocommit,
+		"SET standard_conforming_strings = off; a '\\';'":    `SET standard_conforming_strings = off|a '\';'`,
+		"a;\nb \\gset\n":                                     `a|x.sql:2: \gset is a command of psql: run the file with psql -f`,
+		"BEGIN; a":                                           "BEGIN|a|x.sql: the file ends inside a transaction: add COMMIT",
+		"PGDMP\x01\x0e":                                      "x.sql is an archive of pg_dump: convert it with pg_restore -f",
 	} {
 		var r recorder
 		if err := NewScript("x.sql", text).Run(&r); err != nil {
@@ -64,15 +84,12 @@ func TestScript(t *testing.T) {
 
 func TestScriptCommands(t *testing.T) {
 	const text = "\\restrict k\nCOPY t FROM stdin;\n\\t\n\\.\n\\connect shop\n\\timing\n"
-	const want = `[x.sql:5: skipped the psql command \connect, so the later statements run in the default ` +
-		`database, conclave. Connect to that database to find their tables ` +
-		`x.sql:6: skipped the psql command \timing]`
+	const want = `[x.sql:6: skipped the psql command \timing]`
 	if got := fmt.Sprint(NewScript("x.sql", text).Notes()); got != want {
 		t.Errorf("got %s", got)
 	}
-	script := NewScript("x.sql", text)
-	script.RefusesConnect = true
-	if err := script.Run(new(recorder)); !strings.HasPrefix(fmt.Sprint(err), `x.sql:5: \connect`) {
+	upstream := struct{ Session }{new(recorder)} // it is no Connector
+	if err := NewScript("x.sql", text).Run(upstream); !strings.HasPrefix(fmt.Sprint(err), `x.sql:5: \connect`) {
 		t.Errorf("got %v", err)
 	}
 }

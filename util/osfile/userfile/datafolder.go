@@ -11,7 +11,7 @@ import (
 
 // Package datadir of the engine specifies the names and the headers of a data folder's files.
 var (
-	topLevelName = lazy.Regexp(`(?i)^((manifest|journal|lock)(\.tmp)?|n\d+)$`)
+	topLevelName = lazy.Regexp(`(?i)^((manifest|journal|lock)(\.tmp)?|n\d+|database-names\.json)$`)
 	nodeFileName = lazy.Regexp(`(?i)^(log|checkpoint)(\.tmp)?$`)
 	// dataHeader matches the start of a manifest, of a log or checkpoint, and of a journal.
 	dataHeader = lazy.Regexp(`(?s)^(conclave data format \d|conclav[e2].\x00\x00\x00|conclavj)`)
