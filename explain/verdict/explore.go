@@ -78,3 +78,14 @@ type InTerminalState struct{ Limit }
 func (l InTerminalState) Message() string {
 	return "at the end of at least one order, " + l.Limit.Message()
 }
+
+// IncompleteSearch means that a search has ended before it had tried everything.
+type IncompleteSearch struct {
+	gap
+	Reason string
+}
+
+// Message implements Limit.
+func (l IncompleteSearch) Message() string {
+	return "the search was not exhaustive, because " + l.Reason
+}

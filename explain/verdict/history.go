@@ -91,3 +91,11 @@ func (l UnknownVersionOrder) Message() string {
 	return "the order of versions is unknown, and one possible order has " + l.Anomaly +
 		`; specify it with "commit" or install lines`
 }
+
+// NoOperations means that no transaction of a history file has read or written.
+type NoOperations struct{ gap }
+
+// Message implements Limit.
+func (NoOperations) Message() string {
+	return "no transaction has an operation, so nothing was checked"
+}

@@ -5,14 +5,12 @@ import (
 	"fmt"
 	"strings"
 
+	"conclave/explain/verdict"
 	"conclave/internal/check/jepsen"
 	"conclave/repl"
 	"conclave/repl/command"
 	"conclave/repl/lang"
 )
-
-// exitUsage is the exit code when a history cannot be read or the result is unknown.
-const exitUsage = 2
 
 // Command returns the command `conclave check`.
 func Command() *command.Command {
@@ -41,7 +39,7 @@ The levels are read-committed, snapshot, serializable, and strict-serializable
 (the default for Jepsen), which also requires real-time order.
 Elle's names work too, such as strong-serializable, repeatable-read and
 strong-session-snapshot-isolation.`,
-		Tail: "The exit code is 1 if there is an anomaly, and 2 if a file cannot be checked.",
+		Tail: "The exit code is 1 if there is an anomaly, or else 2 if a file has no verdict.",
 		Flags: func(_ *repl.Options, f *flag.FlagSet) {
 			f.StringVar(&level, "level", "", "check all transactions against `LEVEL`, not their own")
 			f.BoolVar(&asJSON, "json", false, "print one line of JSON per history")
@@ -60,14 +58,15 @@ strong-session-snapshot-isolation.`,
 	}
 }
 
-// checkFiles checks each file and returns the highest exit code.
-func checkFiles(o *repl.Options, names []string, level string, asJSON bool) (code int) {
+// checkFiles checks each file and returns the exit code of the verdict on all.
+func checkFiles(o *repl.Options, names []string, level string, asJSON bool) int {
+	worst := verdict.Pass
 	var b strings.Builder
 	for _, name := range names {
 		rep, err := checkFile(o, name, level)
 		if err != nil {
 			fmt.Fprintf(o.Stderr, "conclave: %s: %s\n", lang.Escape(name), lang.Escape(err.Error()))
-			code = exitUsage
+			worst = max(worst, verdict.None)
 			continue
 		}
 		rep.File = text(name)
@@ -76,7 +75,7 @@ func checkFiles(o *repl.Options, names []string, level string, asJSON bool) (cod
 		} else {
 			b.WriteString(rep.text())
 		}
-		code = max(code, rep.exitCode())
+		worst = max(worst, rep.verdict())
 	}
-	return max(code, o.Print(b.String()))
+	return max(worst.ExitCode(), o.Print(b.String()))
 }

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"cmp"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"slices"
@@ -19,7 +18,6 @@ import (
 	"conclave/internal/check/jepsen"
 	"conclave/repl"
 	"conclave/repl/history"
-	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/util/osfile/paths"
 	"conclave/util/text/phrase"
@@ -89,10 +87,11 @@ func checkFile(o *repl.Options, name, level string) (*report, error) {
 	rep := &report{Level: checkLevel.String(), Count: len(h.Txns), limits: verdict.LimitsOfHistory(h)}
 	rep.limits = append(rep.limits, verdict.LimitsOfSearch(engine.AnomalySearch{Anomalies: anomalies})...)
 	if len(anomalies) == 0 && len(suspected) > 0 {
-		// This limit is advice on the input, so its text goes to standard error.
-		limit := verdict.UnknownVersionOrder{Anomaly: suspected[0].Name}
-		fmt.Fprintf(o.Stderr, "conclave: %s: %s.\n", lang.Escape(name), limit.Message())
-		rep.addWarning(limit)
+		rep.limits = append(rep.limits, verdict.UnknownVersionOrder{Anomaly: suspected[0].Name})
+	}
+	hasOps := func(t engine.HistoryTxn) bool { return len(t.Ops) > 0 }
+	if !slices.ContainsFunc(h.Txns, hasOps) {
+		rep.limits = append(rep.limits, verdict.NoOperations{})
 	}
 	for _, a := range anomalies {
 		textbook := verdict.AnomalyName(&a)
@@ -120,7 +119,7 @@ func checkJepsen(in io.Reader, f format, level string) (*report, error) {
 	found := h.Judge(jepsen.Level(checkLevel))
 	rep := &report{
 		Level: jepsen.Levels[checkLevel], Count: h.Txns(), Unknown: found.Unknown,
-		undecidable: found.Blind, isJepsen: true,
+		undecidable: found.Blind, isIncomplete: found.IsIncomplete, isJepsen: true,
 	}
 	for _, a := range found.Found {
 		textbook := cmp.Or(a.TextbookName, verdict.CycleName(a.Name, nil))

@@ -24,9 +24,10 @@ type report struct {
 
 	Warnings []warning `json:"warnings,omitempty"`
 
-	limits      []verdict.Limit
-	undecidable bool // no read reveals an order, so the result is unknown
-	isJepsen    bool
+	limits       []verdict.Limit
+	undecidable  bool // no read reveals an order, so the result is unknown
+	isIncomplete bool // some reads of a Jepsen history were left out; Unknown says which
+	isJepsen     bool
 }
 
 // warning is a verdict.Warning whose message may hold arbitrary bytes.
@@ -73,30 +74,23 @@ func texts(list []string) (all []text) {
 	return all
 }
 
-// addWarning adds a limit to the JSON output.
-func (r *report) addWarning(limit verdict.Limit) {
-	r.Warnings = append(r.Warnings, warning{limit.Code(), text(limit.Message())})
-}
-
-func (r *report) exitCode() int {
-	switch {
-	case len(r.Anomalies) > 0:
-		return 1
-	case r.undecidable:
-		return exitUsage
+func (r *report) verdict() verdict.Verdict {
+	judged := verdict.Judge(len(r.Anomalies) > 0, r.limits)
+	if r.undecidable || r.isIncomplete {
+		return max(judged, verdict.None)
 	}
-	return 0
+	return judged
 }
 
-// json returns the report as one line of JSON. It first sets Valid from the exit code, and Warnings
+// json returns the report as one line of JSON. It first sets Valid from the verdict, and Warnings
 // from the limits.
 func (r *report) json() []byte {
-	r.Valid = [...]any{true, false, "unknown"}[r.exitCode()]
+	r.Valid = [...]any{verdict.Pass: true, verdict.Fail: false, verdict.None: "unknown"}[r.verdict()]
 	if r.Anomalies == nil {
 		r.Anomalies = []anomaly{}
 	}
 	for _, limit := range r.limits {
-		r.addWarning(limit)
+		r.Warnings = append(r.Warnings, warning{limit.Code(), text(limit.Message())})
 	}
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
@@ -113,13 +107,15 @@ func (r *report) text() string {
 	if r.isJepsen {
 		txns += ", checked against " + r.Level
 	}
-	switch r.exitCode() {
-	case 0:
+	switch {
+	case r.verdict() == verdict.Pass:
 		fmt.Fprintf(&b, "ok %s: no anomaly in %s\n", name, txns)
-	case 1:
+	case r.verdict() == verdict.Fail:
 		fmt.Fprintf(&b, "ANOMALY %s: in %s\n", name, txns)
-	default:
+	case r.undecidable:
 		fmt.Fprintf(&b, "UNKNOWN %s: in %s, no read shows an order\n", name, txns)
+	default:
+		fmt.Fprintf(&b, "UNKNOWN %s: no verdict on %s\n", name, txns)
 	}
 	for _, a := range r.Anomalies {
 		b.WriteString(a.description)

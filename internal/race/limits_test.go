@@ -48,7 +48,7 @@ func TestUncopiedSettingsWithPostgres(t *testing.T) {
 		opts.Setup = c.setup
 		r, output := raceWithJUnit(t, opts)
 		for _, text := range []string{fmt.Sprint(r.Warnings), output} {
-			if r.Code != exitFinding || !strings.Contains(text, c.want) || (c.want == "" && strings.Contains(text, "lacks")) {
+			if r.Code != 1 || !strings.Contains(text, c.want) || (c.want == "" && strings.Contains(text, "lacks")) {
 				t.Errorf("%s: want %q in %q of %+v", c.database, c.want, text, r)
 			}
 		}

@@ -26,12 +26,8 @@ import (
 	"conclave/util/text/shellword"
 )
 
-// The exit codes.
-const (
-	exitFinding     = 1
-	exitNoVerdict   = 2
-	exitInterrupted = 130
-)
+// exitInterrupted is the exit code after a signal. The others are those of the verdict.
+const exitInterrupted = 130
 
 // Run runs the searches, prints the report, and returns the exit code. Prepare must have succeeded.
 func Run(o *repl.Options, opts Options) int {
@@ -58,14 +54,9 @@ func Run(o *repl.Options, opts Options) int {
 			result.Failure = strings.TrimSpace(result.Failure + "\n--junit: " + err.Error())
 		}
 	}
-	code := 0
-	switch {
-	case result.IsInterrupted:
+	code := result.Verdict().ExitCode()
+	if result.IsInterrupted {
 		code = exitInterrupted
-	case result.Failures() != "":
-		code = exitNoVerdict
-	case result.Fails():
-		code = exitFinding
 	}
 	return max(code, printReport(o, &opts, result))
 }

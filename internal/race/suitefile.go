@@ -183,4 +183,5 @@ func (opts *Options) merge(file *Options) {
 	opts.Timeout, opts.TimeLimit = cmp.Or(opts.Timeout, file.Timeout), cmp.Or(opts.TimeLimit, file.TimeLimit)
 	opts.Strict, opts.JSON = opts.Strict || file.Strict, opts.JSON || file.JSON
 	opts.InvariantsOnly = opts.InvariantsOnly || file.InvariantsOnly
+	opts.AllowsIncomplete = opts.AllowsIncomplete || file.AllowsIncomplete
 }

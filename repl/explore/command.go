@@ -10,6 +10,7 @@ import (
 	"runtime/debug"
 	"time"
 
+	"conclave/explain/verdict"
 	"conclave/repl"
 	"conclave/repl/command"
 	"conclave/repl/lang"
@@ -47,7 +48,7 @@ Keep the script small: two clients with a few statements each. If the limit on
 states is reached, the report says "Not exhaustive" and what was covered.
 Ctrl-C prints the report so far. The report is the same on any number of cores.`,
 		Tail: "The exit code is 1 if an invariant or an expectation was violated, or an example\n" +
-			"could not be written, and 130 if interrupted.",
+			"could not be written, 2 if there is no verdict, and 130 if interrupted.",
 		Cluster: true,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) {
 			f.IntVar(&e.options.Crashes, "crashes", 0, "with up to `N` crashes")
@@ -61,6 +62,7 @@ Ctrl-C prints the report so far. The report is the same on any number of cores.`
 				"require the expectations (=>) to hold in every order")
 			f.BoolVar(&e.options.NoReduction, "no-reduction", false,
 				"use only the basic reductions: slower, same results")
+			f.BoolVar(&e.allowsIncomplete, "allow-incomplete", false, "a search that reaches its limit passes")
 			f.StringVar(&e.examples, "examples", "", "write a script for each result to `DIR`, new or empty")
 			f.StringVar(&e.out, "o", "", "write the counterexample script to `FILE`")
 		},
@@ -74,6 +76,8 @@ type exploreCommand struct {
 	out      string
 	memory   string
 	examples string
+
+	allowsIncomplete bool
 }
 
 func (e *exploreCommand) run(o *repl.Options, args []string) int {
@@ -146,7 +150,11 @@ func (e *exploreCommand) output(o *repl.Options, r *Report) int {
 	case r.stopped:
 		return 130
 	}
-	return code
+	limits := r.allLimits()
+	if e.allowsIncomplete {
+		limits = r.verdictLimits
+	}
+	return max(code, verdict.Judge(false, limits).ExitCode())
 }
 
 const (
@@ -212,9 +220,13 @@ func Statement(
 		return e
 	}
 	e.Text, e.Wrong = r.Text(), r.Wrong
+	limits := r.allLimits()
+	if verdict.Judge(r.Wrong != "", limits) == verdict.None {
+		e.NoVerdict = verdict.Explain(limits)
+	}
 	if handle := config.Tooling.HandleLimit; handle != nil {
 		e.Text = r.textWithoutLimits()
-		for _, limit := range r.verdictLimits {
+		for _, limit := range verdict.WithoutGaps(limits) {
 			handle(limit)
 		}
 	}

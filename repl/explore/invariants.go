@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -105,7 +106,7 @@ func (s *search) addTerminal(i int32, exp *expansion) {
 		s.outcomes[key] = exp.terminal.outcome
 		s.addUnanswered(i, exp.terminal.outcome)
 	}
-	if len(exp.terminal.limits) > len(s.terminalLimits) {
+	if isWorse(exp.terminal.limits, s.terminalLimits) {
 		s.terminalLimits = exp.terminal.limits
 	}
 	s.unfinished.merge(exp.terminal.unfinished)
@@ -113,6 +114,12 @@ func (s *search) addTerminal(i int32, exp *expansion) {
 	if exp.terminal.violation != "" {
 		s.violation, s.violatingState = exp.terminal.violation, i
 	}
+}
+
+// isWorse reports whether the limits a leave a worse verdict than b, or else are more.
+func isWorse(a, b []verdict.Limit) bool {
+	byVerdict := cmp.Compare(verdict.Judge(false, a), verdict.Judge(false, b))
+	return cmp.Or(byVerdict, cmp.Compare(len(a), len(b))) > 0
 }
 
 // hasOwnFaults reports whether the program itself partitions the network or damages a disk.

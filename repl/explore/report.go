@@ -128,6 +128,15 @@ func (s *search) countBlocked(r *Report) {
 	}
 }
 
+// allLimits returns the limits of the verdict, with that of a search that has ended early. The text of the
+// report describes such an end apart from the warnings.
+func (r *Report) allLimits() []verdict.Limit {
+	if r.Whole || r.Wrong != "" {
+		return r.verdictLimits
+	}
+	return append([]verdict.Limit{verdict.IncompleteSearch{Reason: r.Why}}, r.verdictLimits...)
+}
+
 // Text returns the report as text.
 func (r *Report) Text() string {
 	var b strings.Builder
@@ -270,6 +279,8 @@ func (r *Report) writeVerdict(b *strings.Builder, line func(string, ...any)) {
 		for _, l := range strings.Split(strings.TrimSpace(r.Script), "\n") {
 			b.WriteString("  " + l + "\n")
 		}
+	case r.Whole && verdict.Judge(false, r.verdictLimits) == verdict.None:
+		line("No verdict: every order was tried, but not every order could be checked.")
 	case r.Whole:
 		unless := "a node is down"
 		if r.program.hasOwnFaults() {
@@ -293,7 +304,8 @@ func (r *Report) writeVerdict(b *strings.Builder, line func(string, ...any)) {
 		line("Covered: every interleaving of at least the first %s. Not expanded: %s.",
 			prefix, phrase.Count(r.covered.Left, "state"))
 		if !r.stopped {
-			line("To go further, give conclave explore a larger --memory or --states.")
+			line("To go further, give conclave explore a larger --memory or --states. " +
+				"To accept this search, give it --allow-incomplete.")
 		}
 	}
 }

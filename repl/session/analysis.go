@@ -26,6 +26,8 @@ type Explored struct {
 	Errors []error // why the script cannot be explored
 	Text   string
 	Wrong  string // the violation found, or ""
+	// NoVerdict says what a search without a violation has missed. It is "" if there is a verdict.
+	NoVerdict string
 }
 
 // explore runs the model checker on a script.
@@ -57,6 +59,9 @@ func (an analyzer) explore(call *stmt.Call, st lang.Explore) *Error {
 	an.warnOfUnused(call, Script{name, stmts}, nil)
 	if found.Wrong != "" {
 		return errs.New(errcode.Anomaly, "%s.", found.Wrong)
+	}
+	if found.NoVerdict != "" {
+		return errs.New(errcode.NotChecked, "%s.", found.NoVerdict)
 	}
 	return nil
 }

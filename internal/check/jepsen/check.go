@@ -79,6 +79,9 @@ type Verdict struct {
 	// dependency between any two transactions was inferred.
 	Unknown []string
 	Blind   bool
+	// IsIncomplete means that some reads were left out. An unknown order of writes alone is no such
+	// case, because Elle's rules accept it.
+	IsIncomplete bool
 }
 
 // Anomaly is one violation of the isolation level.
@@ -137,6 +140,7 @@ func (h *History) Judge(level Level) *Verdict {
 			}
 		}
 	}
+	v.IsIncomplete = ck.duplicateWrites+ck.unwrittenReads+ck.truncatedKeys > 0
 	v.Blind = len(v.Found) == 0 && len(ck.edges) == 0 && len(h.txns) > 1
 	return v
 }

@@ -61,7 +61,7 @@ const (
 )
 
 // verdictOn returns the verdict on a test case, and the reason in a few words.
-func (r *Result) verdictOn(c testCase) (verdict, reason string) {
+func (r *Result) verdictOn(c testCase) (word, reason string) {
 	var parts []string
 	if len(c.findings) > 0 {
 		parts = append(parts, r.countText(c.findings))
@@ -70,20 +70,22 @@ func (r *Result) verdictOn(c testCase) (verdict, reason string) {
 	if !isComplete {
 		parts = append(parts, incomplete)
 	}
-	verdict = passed
+	word = passed
 	switch {
 	case slices.ContainsFunc(c.findings, r.fails):
-		verdict = failed
+		word = failed
 	case c.in.Failure != "", r.Failure != "" && !r.IsSuite:
 		return noVerdict, "no verdict"
-	case !isComplete && slices.Contains(r.FailOn, incomplete):
-		verdict = failed
+	case !isComplete && r.onIncomplete() == verdict.Fail:
+		word = failed
+	case !isComplete && r.onIncomplete() == verdict.None:
+		word = noVerdict
 	case c.in.Skipped != "":
 		return skipped, "skipped: " + c.in.Skipped
 	case parts == nil && c.class == "faults" && c.search != nil && c.search.Tried == 0:
 		return skipped, "skipped: it only reads"
 	}
-	return verdict, cmp.Or(strings.Join(parts, "; "), "ok")
+	return word, cmp.Or(strings.Join(parts, "; "), "ok")
 }
 
 // countText counts findings by kind, as in "1 race, 2 partial failures".
@@ -152,7 +154,8 @@ func (r *Result) JUnit() []byte {
 				test.Failure.Type, test.Failure.Message = string(c.findings[i].Kind), oneLine(summary)
 			}
 		case noVerdict:
-			test.Error = &junit.Problem{Message: reason, Text: escapeLines(cmp.Or(c.in.Failure, r.Failure))}
+			text := cmp.Or(escapeLines(cmp.Or(c.in.Failure, r.Failure)), w.String())
+			test.Error = &junit.Problem{Message: reason, Text: text}
 		case skipped:
 			test.Skipped = &junit.Problem{Message: reason}
 		default:

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/explain/verdict"
 	"conclave/internal/race/search"
 )
 
@@ -54,8 +55,8 @@ func TestStoredIDs(t *testing.T) {
 		r := Result{Policy: Policy{Accept: []string{c.accepted}}, Reports: []*Report{{Findings: c.findings}}}
 		r.MatchAcceptedIDs()
 		notes := strings.Join(r.Notes, " ")
-		if r.Fails() != c.fails || !strings.Contains(notes, c.note) || (notes == "") != (c.note == "") {
-			t.Errorf("%s: fails is %t, with the notes %q", c.name, r.Fails(), notes)
+		if fails := r.Verdict() == verdict.Fail; fails != c.fails || !strings.Contains(notes, c.note) || (notes == "") != (c.note == "") {
+			t.Errorf("%s: fails is %t, with the notes %q", c.name, fails, notes)
 		}
 	}
 }

@@ -18,6 +18,8 @@ type Policy struct {
 	Accept []string // the IDs of those that do not
 	FailOn []string // kinds of warning, or "incomplete"
 	Strict bool     // all warnings do
+	// AllowsIncomplete lets an incomplete search pass, unless FailOn has "incomplete".
+	AllowsIncomplete bool
 }
 
 // AddFailOn takes a value of --fail-on.
@@ -49,6 +51,17 @@ func (p *Policy) isWarning(f *Finding) bool {
 }
 
 func (p *Policy) fails(f *Finding) bool { return !p.accepts(f) && !p.isWarning(f) }
+
+// onIncomplete returns the verdict on an incomplete search without a failing finding.
+func (p *Policy) onIncomplete() verdict.Verdict {
+	switch {
+	case slices.Contains(p.FailOn, incomplete):
+		return verdict.Fail
+	case p.AllowsIncomplete:
+		return verdict.Pass
+	}
+	return verdict.None
+}
 
 // Result is all that `conclave race` has found: one report, or those of a suite.
 type Result struct {
@@ -92,10 +105,21 @@ func (r *Result) First() *Finding {
 	return nil
 }
 
-// Fails reports whether a finding fails, or an incomplete search.
-func (r *Result) Fails() bool {
-	return slices.ContainsFunc(r.findings(), r.fails) ||
-		slices.Contains(r.FailOn, incomplete) && !r.isComplete()
+// Verdict returns the verdict on all searches.
+func (r *Result) Verdict() verdict.Verdict {
+	switch {
+	case slices.ContainsFunc(r.findings(), r.fails):
+		return verdict.Fail
+	case r.Failures() != "":
+		return verdict.None
+	case !r.isComplete():
+		return r.onIncomplete()
+	}
+	return verdict.Pass
+}
+
+func (r *Result) lacksVerdictForIncompleteSearch() bool {
+	return r.Verdict() == verdict.None && r.Failures() == "" && !r.IsInterrupted
 }
 
 func (r *Result) isComplete() bool {

@@ -133,4 +133,7 @@ func (w *writer) coverage(r *Result, hasIgnored bool) {
 	}
 	w.paragraph(verdict + ".")
 	w.paragraph("Tried: " + phrase.And(parts) + ".")
+	if r.lacksVerdictForIncompleteSearch() {
+		w.paragraph("There is no verdict. With --allow-incomplete, such a search passes.")
+	}
 }
