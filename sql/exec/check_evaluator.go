@@ -15,8 +15,22 @@ import (
 // of the history.
 type lockEvaluator struct{ *predicate }
 
+// noEvaluation is the tooling.Evaluator of a read whose dependencies are all unknown.
+type noEvaluation struct{ statement string }
+
+// Statement implements tooling.Evaluator.
+func (e noEvaluation) Statement() string { return e.statement }
+
+// Evaluate implements tooling.Evaluator.
+func (noEvaluation) Evaluate(string, *string, *string, tooling.Rows) (effect tooling.Effect, isForAllVersions bool) {
+	return tooling.UnknownEffect, true
+}
+
 // Evaluator implements tooling.EvaluatingFilter.
 func (p *predicate) Evaluator() tooling.Evaluator {
+	if p.skippingStatement != "" {
+		return noEvaluation{p.skippingStatement}
+	}
 	if p.candidates == nil || p.candidates.input == nil || p.table.ByColumn {
 		return nil
 	}
@@ -33,8 +47,14 @@ func (e lockEvaluator) Evaluate(
 	if !e.table.IsRowKey(key) {
 		return tooling.HasEffect, false
 	}
-	if move := e.candidates.moves[key]; move != nil {
+	rejoin, move := e.candidates.rejoins[key], e.candidates.moves[key]
+	switch {
+	case rejoin != nil && e.mayHaveOtherPartners(rejoin, rows):
+		return tooling.UnknownEffect, true
+	case move != nil:
 		return e.effectOfMove(key, move, rows.WithVersion(move.value)), true
+	case rejoin != nil:
+		return tooling.NoEffect, true
 	}
 	m := matchers.Get().(*matcher)
 	defer matchers.Put(m)
@@ -124,6 +144,17 @@ func (e lockEvaluator) compareToLast(row, values types.Row, rows tooling.Rows) i
 		return schema.CompareColumns(e.table.Key.Columns, row, c.last)
 	}
 	return order
+}
+
+// mayHaveOtherPartners reports whether the locked version of a row may join more or fewer rows than the lock
+// has returned.
+func (e lockEvaluator) mayHaveOtherPartners(rejoin *rejoin, rows tooling.Rows) bool {
+	run := newRerun(e.predicate, rows.WithVersion(e.table.EncodeValue(rejoin.locked)), rejoin.locked)
+	numPartners := 0
+	for numPartners <= rejoin.numReturned && run.next() {
+		numPartners++
+	}
+	return run.err() != nil || numPartners != rejoin.numReturned
 }
 
 // effectOfMove returns HasEffect if a row has lost its place in the order while the statement waited for

@@ -28,6 +28,8 @@ type predicate struct {
 	subqueryTerms *resolvedTerms
 	// candidates is set if the rows that the statement selects are read again under a lock.
 	candidates *lockCandidates
+	// skippingStatement is the text of the statement, if mayBeSkipped is true of the scan. Otherwise it is "".
+	skippingStatement string
 }
 
 // rowFilter returns the filter for the reads of a scan, or nil if all its keys matter.
@@ -38,13 +40,23 @@ func (r *Executor) rowFilter(s *scan) engine.RowFilter {
 		subqueryTerms = s.subqueryTerms(r)
 		terms = slices.DeleteFunc(slices.Clone(terms), needsRun)
 	}
-	if len(terms) == 0 && subqueryTerms == nil && !s.isRelocked() {
+	if len(terms) == 0 && subqueryTerms == nil && !s.isRelocked() && !r.mayBeSkipped(s) {
 		return nil
 	}
 	p := r.newPredicate(s.Relation, terms)
 	p.subqueryTerms = subqueryTerms
 	p.candidates = s.lockCandidates
+	if r.mayBeSkipped(s) {
+		p.skippingStatement = r.Statement.Text
+	}
 	return p
+}
+
+// mayBeSkipped reports whether a scan takes no locks, in a statement with SKIP LOCKED. Such a scan may read a
+// row only on behalf of a job that the statement skips, so it is unknown which of its rows matter.
+func (r *Executor) mayBeSkipped(s *scan) bool {
+	skipsLocked := r.Statement != nil && r.Statement.SkipsLocked
+	return skipsLocked && !s.reader.takesLocks && !s.isRelocked()
 }
 
 func (r *Executor) newPredicate(relation *bind.Relation, terms []*bind.Expr) *predicate {

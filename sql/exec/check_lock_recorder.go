@@ -53,6 +53,23 @@ func (l *lock) recordInput(r *Executor, o operator, joins []*join, isReordered b
 	}
 }
 
+// recordJoinedTables adds a recorder for each table of a locked join that recordInput has left out.
+func (l *lock) recordJoinedTables(r *Executor) {
+	if l.Joins == nil {
+		return
+	}
+	for _, relation := range l.Tables {
+		if slices.ContainsFunc(l.recorders, func(rec lockRecorder) bool { return rec.relation == relation }) {
+			continue
+		}
+		c := l.record(r, relation, nil, false)
+		c.isJoined = true
+		c.updatesTermColumn = false
+		c.updatesSortColumn = false
+		lazymap.Set(&r.relocked, relation, c)
+	}
+}
+
 // keepsTiesInKeyOrder reports whether a scan returns the rows with equal sort keys in the order of their
 // primary key.
 func keepsTiesInKeyOrder(s *plan.Scan) bool {
@@ -192,6 +209,23 @@ func (rec *lockRecorder) resolveJoins() {
 		rec.joinTerms.addJoin(j, rec.relation.Range)
 	}
 	rec.joins = nil
+}
+
+// recordRejoin records that the row which l has just locked differs in a column that a join or a subquery
+// has read, if it does.
+func (rec *lockRecorder) recordRejoin(r *Executor, l *lock, isReturned bool) {
+	i := slices.IndexFunc(l.changed, func(v rowVersion) bool { return v.slots == rec.relation.Range })
+	locked := r.row(rec.relation.Range)
+	if i < 0 || !differIn(rec.termColumns, l.changed[i].row, locked) {
+		return
+	}
+	key := rec.relation.Table.RowKey(l.changed[i].row)
+	if rec.rejoins[key] == nil {
+		lazymap.Set(&rec.rejoins, key, &rejoin{locked: slices.Clone(locked)})
+	}
+	if isReturned {
+		rec.rejoins[key].numReturned++
+	}
 }
 
 // recordOutcome records whether l returns the last row, now that it has locked it.

@@ -25,6 +25,9 @@ type lockCandidates struct {
 	// moves has those of the keys whose rows changed before the lock was granted, and may have lost
 	// their place in the order. If one has, its scan is an ordinary read.
 	moves map[string]*move
+	// rejoins has those of the keys whose rows changed in termColumns before the lock was granted. The lock
+	// tests such a row only with the partners of its old version.
+	rejoins map[string]*rejoin
 	// movedPastScan has the locked versions that may sort after rows which the scan had yet to return.
 	movedPastScan []types.Row
 	// dropped has those of the keys whose rows no longer matched once they were locked.
@@ -37,6 +40,8 @@ type lockCandidates struct {
 	// termColumns has the columns that a join or a subquery term reads, and sortColumns those that
 	// ORDER BY reads.
 	termColumns, sortColumns []int
+	// isJoined is set for a table that is neither read first nor written first.
+	isJoined bool
 	// updatesTermColumn is set if the transaction updates one of termColumns in the rows that it locks.
 	updatesTermColumn bool
 	// updatesSortColumn is like updatesTermColumn, for sortColumns.
@@ -69,6 +74,13 @@ type move struct {
 	hasPassedNeighbor bool
 }
 
+// rejoin describes a row that was joined again, because it changed before its lock was granted.
+type rejoin struct {
+	locked types.Row
+	// numReturned counts the partners with which the lock has returned the row.
+	numReturned int
+}
+
 // sortTerm is an element of ORDER BY. The Index of its key is 0.
 type sortTerm struct {
 	value *bind.Expr
@@ -78,7 +90,7 @@ type sortTerm struct {
 // matters is predicate.Matters for a row that has no move.
 func (c *lockCandidates) matters(m *matcher, p *predicate, key string, read, other *string) bool {
 	if c.reached.has(key) {
-		return false
+		return c.rejoins[key] != nil
 	}
 	otherRow, isMatch := m.test(p, key, other)
 	if !isMatch {
@@ -121,6 +133,9 @@ func (c *lockCandidates) rowsMovedPastScan() []types.Row {
 
 // RowUpdated implements catalog.RowWatcher.
 func (c *lockCandidates) RowUpdated(columns []int) {
+	if c.isJoined { // its versions are always evaluated
+		return
+	}
 	c.updatesTermColumn = c.updatesTermColumn || schema.Overlap(columns, c.termColumns)
 	c.updatesSortColumn = c.updatesSortColumn || schema.Overlap(columns, c.sortColumns)
 }

@@ -196,7 +196,7 @@ func (s *scan) start(r *Executor) {
 	}
 	in.pageForServer(r)
 	s.isStarted = !r.halted
-	if !in.takesLocks && (s.needsFilter || s.isRelocked()) {
+	if !in.takesLocks && (s.needsFilter || s.isRelocked() || r.mayBeSkipped(s)) {
 		in.filter = r.rowFilter(s)
 	}
 	in.allowStop(r, s.Scan)
@@ -221,7 +221,7 @@ func (s *scan) startWalk(r *Executor) {
 	if r.halted || r.Inspects() {
 		return
 	}
-	if s.needsFilter || s.isRelocked() {
+	if s.needsFilter || s.isRelocked() || r.mayBeSkipped(s) {
 		in.filter = r.rowFilter(s)
 	}
 	if len(in.spans) > 1 {
@@ -357,6 +357,7 @@ func (r *Executor) openLock(n *plan.Lock) operator {
 	// SKIP LOCKED does not promise the first rows.
 	l.picksByOrder = (r.mayStopEarly || n.Query.Offset != nil) && !n.Skip
 	l.recordInput(r, in, nil, false)
+	l.recordJoinedTables(r)
 	if s == nil {
 		// The input is a join, which keeps its current rows in the slots. Locking reads newer
 		// versions into the same slots, so let the join finish first.
@@ -407,8 +408,11 @@ func (l *lock) next(r *Executor) bool {
 		if !l.input.consume(r) {
 			return false
 		}
-		for i := 0; i < len(l.recorders) && l.picksByOrder; i++ {
-			l.recorders[i].recordOutcome(r, l, matches)
+		for i := range l.recorders {
+			l.recorders[i].recordRejoin(r, l, matches)
+			if l.picksByOrder {
+				l.recorders[i].recordOutcome(r, l, matches)
+			}
 		}
 		l.locked, l.recheck = 0, recheck{}
 		if matches {
