@@ -44,9 +44,8 @@ blocked state. Each passes without flags, and plays in conclave dash.
 The script's expectations (=>) are ignored unless --expect is given. Those of
 WAITING and of inspection statements are never checked.
 
-Keep the script small: two clients with a few statements each. If the limit on
-states is reached, the report says "Not exhaustive" and what was covered.
-Ctrl-C prints the report so far. The report is the same on any number of cores.`,
+Keep the script small: two clients with a few statements each. At a limit, or at
+Ctrl-C, there is no verdict. The report is the same on any number of cores.`,
 		Tail: "The exit code is 1 if an invariant or an expectation was violated, or an example\n" +
 			"could not be written, 2 if there is no verdict, and 130 if interrupted.",
 		Cluster: true,
