@@ -35,7 +35,8 @@ func (c *Context) findAll(re *matcher, s string, n int) (all [][]int, err *sqler
 	if strings.Contains(re.String(), "{") {
 		cost *= 100 // a counted repetition is expanded
 	}
-	if len(s)*cost < workPerPoll && (n == 1 || len(s) < 256 && !re.MatchString("")) {
+	mayBeEmpty := func() bool { return re.MatchString("") || strings.Contains(re.String(), `\b`) }
+	if len(s)*cost < workPerPoll && (n == 1 || (len(s) < 256 && !mayBeEmpty())) {
 		return re.FindAllStringSubmatchIndex(s, n), c.spend((len(s) + 64) * cost)
 	}
 	// Only a search in a reader can be stopped. To continue after a match, it starts one character
