@@ -43,7 +43,7 @@ var features = []feature{
 	{name: "WHY", check: checkWhy, files: "explain/txntrace/reads.go and explain/why/schedule.go"},
 	{name: "grader", check: checkGrader, files: "repl/grade/events.go"},
 	{name: "schema cache", check: checkSchemaCache, files: "sql/catalog/catalog.go"},
-	{name: "warning of a table", check: checkTableWarning, files: "repl/session/warnings_data.go"},
+	{name: "guard of a table", check: checkTableGuard, files: "repl/session/key_writes.go"},
 	{name: "warning of spelling", check: checkSpellingWarning, files: "repl/lang/typos.go"},
 	{name: "warning of a missing write", check: checkMissingWriteWarning, files: "repl/session/intent.go"},
 	{name: "transaction ID", check: checkTxnID, files: "repl/lang/corrections.go"},
@@ -202,14 +202,14 @@ EVENT op=write key=bob value=$after session=a outcome=committed`)))
 
 // onSchema creates the table bob, and runs the sample on the key that holds its schema. A statement
 // that names the value that it expects gets the schema in its place.
-func (f *fixture) onSchema() (r session.Result, hasChanged bool) {
+func (f *fixture) onSchema() (hasChanged bool) {
 	schema := f.run("CREATE TABLE bob (id INT PRIMARY KEY); SELECT * FROM bob => ROWS 0; GET bob").Value
 	statement := f.on("bob")
 	if op, _ := session.OpOf(f.node()); op.Old != nil {
 		statement = strings.Replace(statement, lang.Quote(*op.Old), lang.Quote(schema.S), 1)
 	}
-	r = f.run(statement)
-	return r, f.run("GET bob").Value != schema
+	f.run(statement)
+	return f.run("GET bob").Value != schema
 }
 
 // checkSchemaCache compares a query with that of a cluster which has the same key, and nothing cached.
@@ -225,9 +225,9 @@ func checkSchemaCache(f *fixture) {
 	}
 }
 
-func checkTableWarning(f *fixture) {
-	if r, hasChanged := f.onSchema(); hasChanged {
-		f.assertWarns(r, "TABLE_DESCRIPTOR")
+func checkTableGuard(f *fixture) {
+	if f.onSchema() {
+		f.Errorf("the statement has changed the schema of a table")
 	}
 }
 

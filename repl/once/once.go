@@ -4,8 +4,10 @@ import (
 	"errors"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/engine/operation"
 	"conclave/repl/lang"
+	"conclave/sql/sqlerr"
 )
 
 // Program is a sequence of transactions, each of which first reads the same progress key.
@@ -43,6 +45,9 @@ func Unknown(err error) bool { return errors.Is(err, engine.ErrOutcomeUnknown) }
 
 // IsPermanent reports whether err is permanent: it is caused by the data, so a retry cannot help.
 func IsPermanent(err error) bool {
+	if refusal, isSQL := err.(*sqlerr.Error); isSQL { // the write would damage a table
+		return refusal.Code == errcode.Reserved
+	}
 	return errors.Is(err, engine.ErrConditionFailed) || errors.Is(err, engine.ErrNotInteger) ||
 		errors.Is(err, engine.ErrLimit)
 }

@@ -220,7 +220,8 @@ func (ch *chain) CommitOp() (engine.Op, error) {
 	op := engine.Op{Kind: engine.OpCommit}
 	// The lock timeout applies to an autocommit, but an IMPORT of keys waits like an explicit
 	// COMMIT.
-	_, imports := ch.program.(*pairWriter)
+	keys, isBatch := ch.program.(*batch)
+	imports := isBatch && keys.isImport
 	if ch.sessions.settings.LockTimeout != 0 && !imports && !ch.isEnlistedCommit() {
 		op.IfLocked = engine.TimeOut
 	}

@@ -70,6 +70,13 @@ func (f *fakeServer) ScanPrefix(prefix string) (pairs []engine.Pair, _ error) {
 	return pairs, nil
 }
 
+func (f *fakeServer) Peek(key string) (*string, error) {
+	if version, exists := f.cluster.NewestVersion(key); exists && !version.Deleted {
+		return &version.Value, nil
+	}
+	return nil, nil
+}
+
 func (f *fakeServer) Begin(o engine.TxnOptions) (Txn, error) {
 	f.owners = append(f.owners, f.session)
 	txn, err := f.clusterStore.Begin(o)
@@ -245,5 +252,16 @@ func TestCatalogLearnsOutcomesFromEitherStore(t *testing.T) {
 				t.Errorf("%T: T%d has the outcome %v, want %v", store, txn, got, want)
 			}
 		}
+	}
+}
+
+func TestKeyWriteSparesTableOfAnotherProcess(t *testing.T) {
+	server := newFakeServer(t)
+	for _, script := range []string{
+		"CREATE TABLE t (id INT PRIMARY KEY, v INT UNIQUE); INSERT INTO t VALUES (1, 10);",
+		"DELETE t => RESERVED; DELETE t/1 => RESERVED; DELETE t/2; PUT u 1; SELECT v FROM t => 10",
+	} {
+		s := server.connect(t, files{})
+		checkLines(t, s, files{}, []rulefile.Line{{Text: script}})
 	}
 }

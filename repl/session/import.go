@@ -42,6 +42,13 @@ func handleImport(s *Sessions, call *callState, st lang.Import) (err *Error) {
 // importPairs runs an IMPORT of keys and values. Outside a transaction it runs in an optimistic one
 // of its own, which is not retried.
 func (s *Sessions) importPairs(call *callState, st lang.Import, table *sheet.Table) *Error {
+	ops := make([]engine.Op, len(table.Pairs))
+	for i, pair := range table.Pairs {
+		ops[i] = engine.Op{Kind: engine.OpPut, Key: pair.Key, Value: pair.Value}
+	}
+	if err := s.admitKeyOps(call.client, ops); err != nil {
+		return err.Advise("Nothing is imported.")
+	}
 	sqlTxn := &call.client.conn.Txn
 	if call.client.Txn == nil {
 		sqlTxn = &catalog.Txn{Own: true, Options: s.settings.TxnOptions()}
@@ -51,45 +58,13 @@ func (s *Sessions) importPairs(call *callState, st lang.Import, table *sheet.Tab
 	call.Tell(phrase.Count(len(table.Pairs), "key")+" from "+st.File, describeSkipped(table.Left))
 	call.Tell(table.Sample())
 	call.Tell(table.Notes...)
-	for _, pair := range table.Pairs {
-		s.warnOfDescriptor(call, &engine.Op{Kind: engine.OpPut, Key: pair.Key})
-	}
-	rows := &pairWriter{pairs: table.Pairs, catalog: s.catalog, sqlTxn: &call.client.conn.Txn}
-	ch := &chain{program: rows, sqlTxn: sqlTxn, noRetry: true}
+	ch := &chain{program: &batch{ops: ops, isImport: true}, sqlTxn: sqlTxn, noRetry: true}
 	err := ch.run(s, call)
 	if err != nil && ch.loop.Stage != retry.Committing {
 		call.Result.Imported, call.Result.Told = nil, nil
 	}
 	return err
 }
-
-// pairWriter is the program of IMPORT: one PUT for each pair. A chain runs a program in one
-// transaction. It calls Start for each attempt, and then Next until that returns no operation.
-type pairWriter struct {
-	pairs   []sheet.Pair
-	catalog *catalog.Catalog
-	sqlTxn  *catalog.Txn
-	next    int
-	op      engine.Op
-}
-
-func (p *pairWriter) Start() { p.next = 0 }
-
-func (p *pairWriter) Next(last *engine.Result) (*engine.Op, error) {
-	if last != nil && last.Err != nil {
-		return nil, last.Err
-	}
-	if p.next == len(p.pairs) {
-		return nil, nil
-	}
-	pair := &p.pairs[p.next]
-	p.next, p.op = p.next+1, engine.Op{Kind: engine.OpPut, Key: pair.Key, Value: pair.Value}
-	// The key may belong to a SQL table.
-	p.catalog.Sees(p.sqlTxn, &p.op)
-	return &p.op, nil
-}
-
-func (*pairWriter) fill(*Result) {}
 
 // readImport reads and parses the file of an IMPORT, and stores the content in the statement's
 // journal entry. A replay returns that, so it does not depend on the file.

@@ -8,8 +8,8 @@ import (
 	"conclave/sql/catalog"
 )
 
-// batch is the program of MGET, EXISTS and MSET: a fixed list of operations. A chain runs the
-// program in one transaction. It calls Start for each attempt, and then Next with the result of
+// batch is the program of MGET, EXISTS, MSET and IMPORT: a fixed list of operations. A chain runs
+// the program in one transaction. It calls Start for each attempt, and then Next with the result of
 // each operation, until Next returns no operation.
 type batch struct {
 	ops     []engine.Op
@@ -17,6 +17,8 @@ type batch struct {
 	rest    []engine.Op // the operation in flight and those after it
 	found   []Pair
 	failed  error
+
+	isImport bool
 }
 
 func handleMGet(s *Sessions, call *callState, st lang.MGet) *Error {
@@ -41,10 +43,8 @@ func readKeys(s *Sessions, call *callState, st lang.Stmt) *Error {
 // handleMSet writes several keys atomically.
 func handleMSet(s *Sessions, call *callState, st lang.MSet) *Error {
 	b := &batch{ops: OpsOf(st)}
-	for i := range b.ops {
-		s.warnOfDescriptor(call, &b.ops[i])
-		// The SQL catalog is told of every write, because the key may belong to a table.
-		s.catalog.Sees(&call.client.conn.Txn, &b.ops[i])
+	if err := s.admitKeyOps(call.client, b.ops); err != nil {
+		return err
 	}
 	// In a pessimistic transaction each PUT takes a lock, and may fail. A savepoint undoes the
 	// earlier ones then, so that the statement is atomic.

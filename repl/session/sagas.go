@@ -70,6 +70,11 @@ func (t Tooling) FreezeDeadlines() { t.sessions.jobs.FreezeDeadlines() }
 
 // handleSaga runs SAGA name, DO, SAGA END or SAGA CANCEL until it finishes or blocks.
 func handleSaga(s *Sessions, call *callState, st lang.Stmt) *Error {
+	if step, isStep := st.(lang.Do); isStep {
+		if err := s.admitStep(call.client, step); err != nil {
+			return err
+		}
+	}
 	run, err := s.jobs.StartSaga(&call.client.Client, st)
 	if err != nil {
 		return err

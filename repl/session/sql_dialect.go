@@ -6,11 +6,9 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/errcode"
-	"conclave/engine/operation"
 	"conclave/engine/view"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
-	"conclave/repl/lang/warning"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
 	sqlexec "conclave/sql/exec"
@@ -141,24 +139,6 @@ func (s *Sessions) readAsSQL(c *client, op *engine.Op) *sqlparse.Statement {
 		return st
 	}
 	return nil
-}
-
-// warnOfDescriptor adds a warning if op writes or locks the descriptor of a table: the key that has the
-// table's name and holds its schema. The user probably meant the table.
-func (s *Sessions) warnOfDescriptor(call *callState, op *engine.Op) {
-	if !operation.Of(op.Kind).Writes() && op.Kind != engine.OpLock {
-		return
-	}
-	if !s.catalog.Knows(op.Key) || s.catalog.Look(&call.client.conn.Txn, op.Key) == nil {
-		return
-	}
-	name := sqlparse.QuoteName(op.Key)
-	if op.Kind == engine.OpLock {
-		call.Warn(warning.LockedDescriptor(op.Key, name))
-		return
-	}
-	canGoBack := s.dir == nil && s.external == nil && !s.journal.Dropped
-	call.Warn(warning.WrittenDescriptor(op.Key, name, call.client.Txn != nil, canGoBack))
 }
 
 // showIsolation runs SHOW transaction_isolation, which uses PostgreSQL's names for the levels. name

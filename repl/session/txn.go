@@ -148,11 +148,14 @@ func (s *Sessions) runData(call *callState, op engine.Op) *Error {
 		call.Result.Stmt = lang.SQLStatement(st)
 		return s.runSQL(call, sqlexec.Job{Statement: st}, nil)
 	}
-	s.warnOfDescriptor(call, &op)
 	if op.Kind == engine.OpScan {
 		op.To = s.enlisted.scanEnd(op.Key, op.To)
 	}
-	s.catalog.Sees(&call.client.conn.Txn, &op)
+	admitted := [...]engine.Op{op}
+	if err := s.admitKeyOps(call.client, admitted[:]); err != nil {
+		return err
+	}
+	op = admitted[0]
 	if call.client.Txn != nil {
 		s.trackOp(call.client.Txn, &call.client.conn.Txn, op.Kind, op.Key)
 		return s.submit(call, call.client.Txn.Submit(op))

@@ -38,10 +38,6 @@ func (call *callState) warnBeforeRun(s *Sessions, st *lang.Statement, written la
 		call.Warn(mistakenKeyWarning(s, node))
 	case lang.Put:
 		call.warnOfOwnID(s, node.Key)
-	case lang.Do:
-		for _, op := range OpsOf(node) {
-			s.warnOfDescriptor(call, &op)
-		}
 	}
 	if c.Txn == nil && len(s.clients.all) > 1 && c.terminal == nil && usesTxn(st.Node) {
 		call.Warn(nodeSessionWarning(s, c, st.Node))

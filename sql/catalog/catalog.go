@@ -57,7 +57,8 @@ type Catalog struct {
 	// functions has the row functions that committed transactions have shared with recent rewrites.
 	functions []committedFunction
 
-	mayHaveInvalidRows bool // see HasOnlyValidRows
+	mayHaveInvalidRows bool            // see HasOnlyValidRows
+	plainKeys          map[string]bool // see NotePlainKey
 
 	replaced     []replacement
 	replacements uint64 // see Replacements
@@ -109,6 +110,8 @@ type cacheEntry struct {
 	stale     bool          // the schema key may differ from table
 	// parsed is the latest descriptor other than that of table that has been parsed, or nil.
 	parsed *schema.Table
+	// drafts has the schemas that transactions have written, of which some may have ended since.
+	drafts []draft
 	// damaged is set once a key-value statement has overwritten or deleted the descriptor.
 	damaged bool
 	// schemaChangedAt is the clock at the last commit of the schema.
@@ -332,6 +335,9 @@ func (c *Catalog) add(t *Txn, a access) {
 	a.conflicting = conflictingWith(a.change.Effects, t)
 	t.accesses = append(t.accesses, a)
 	c.entry(a.name)
+	if a.kind == schemaWrite {
+		c.addDraft(t.ID, a.name, a.table)
+	}
 	c.note(a.table)
 }
 

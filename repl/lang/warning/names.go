@@ -14,7 +14,6 @@ import (
 const (
 	codeAmbiguousName = "AMBIGUOUS_NAME"
 	codeOutsideTxn    = "OUTSIDE_TXN"
-	codeDescriptor    = "TABLE_DESCRIPTOR"
 )
 
 // OtherReading is for a word that is read as one kind of thing, such as "a key", and is also the name
@@ -101,28 +100,4 @@ func IsMisspelling(a, b string) bool {
 func doublesLetter(typed, name string) bool {
 	last, size := utf8.DecodeLastRuneInString(name)
 	return len(typed) == len(name)+size && unicode.IsLetter(last) && typed == name+string(last)
-}
-
-// LockedDescriptor is for a lock on the key that has a table's name, and holds its schema.
-func LockedDescriptor(key, table string) Warning {
-	return descriptor(key, table,
-		"LOCK TABLE "+table+" locks the table, and "+deleteRows(table))
-}
-
-// WrittenDescriptor is for a write of that key.
-func WrittenDescriptor(key, table string, isInTxn, canGoBack bool) Warning {
-	switch {
-	case isInTxn:
-		return descriptor(key, table, "ROLLBACK restores it, and then "+deleteRows(table))
-	case canGoBack:
-		return descriptor(key, table, "BACK restores it, and then "+deleteRows(table))
-	}
-	return descriptor(key, table, "without it, DROP TABLE "+table+" removes the rows")
-}
-
-// deleteRows says how to delete rows. It shows a condition, because the user may copy the statement.
-func deleteRows(table string) string { return "DELETE FROM " + table + " WHERE ... deletes rows" }
-
-func descriptor(key, table, advice string) Warning {
-	return newf(codeDescriptor, "the key %s is the descriptor of the table %s: %s", quote(key), table, advice)
 }

@@ -192,6 +192,18 @@ func (s *Server) ScanPrefix(prefix string) (pairs []engine.Pair, err error) {
 	return pairs, err
 }
 
+// Peek returns the committed value of a key, or nil. The read is not in the history.
+func (s *Server) Peek(key string) (value *string, err error) {
+	err = s.interruptible(func(ctx context.Context) error {
+		rows, err := s.readUnrecorded(ctx, s.session, driver.Query{From: key})
+		if len(rows) > 0 {
+			value = &rows[0].Value
+		}
+		return err
+	})
+	return value, err
+}
+
 // readUnrecorded runs queries in one snapshot, in a transaction that has no ID and is not in the
 // history.
 func (s *Server) readUnrecorded(ctx context.Context, session string,

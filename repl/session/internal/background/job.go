@@ -13,6 +13,7 @@ import (
 	"conclave/repl/saga"
 	"conclave/repl/session/internal/backend"
 	"conclave/repl/session/internal/errs"
+	"conclave/repl/session/internal/keyguard"
 	"conclave/repl/session/internal/stmt"
 	"conclave/util/text/phrase"
 )
@@ -145,8 +146,30 @@ func (j *job) Next(last *engine.Result) (*engine.Op, error) {
 	}
 	j.op, _ = stmt.OpOf(j.writes[0])
 	j.writes = j.writes[1:]
+	if err := j.admit(); err != nil {
+		j.err = err
+		return nil, err
+	}
 	j.runner.catalog.Sees(nil, &j.op)
 	return &j.op, nil
+}
+
+// admit returns an error if the write j.op could damage a table. A compensation was checked with its step, and
+// always runs, so that its saga can end.
+func (j *job) admit() error {
+	r := j.runner
+	if !r.catalog.MayHaveTables() {
+		return nil
+	}
+	if call, isSaga := j.program.(*saga.Call); isSaga {
+		if _, isStep := call.Running(); !isStep {
+			return nil
+		}
+	}
+	ops := [...]engine.Op{j.op}
+	err := keyguard.Guard{Catalog: r.catalog, Store: r.store, Cluster: r.cluster, Txn: j.txn}.Admit(ops[:])
+	j.op = ops[0]
+	return err
 }
 
 // Begin implements retry.Client.

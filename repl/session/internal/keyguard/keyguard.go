@@ -1,0 +1,208 @@
+// Package keyguard keeps key-value statements from damaging SQL tables. Each write that a user spells as a key
+// passes through [Guard.Admit]: those of single statements, MSET, IMPORT, sagas and services.
+//
+//	t                         refused: the descriptor
+//	t@i/…, t#i/…, t#/…        refused: index entries, uniqueness keys and counters
+//	t/1, t/1/qty              refused if an index or a foreign key would have to follow; see rows.go
+package keyguard
+
+import (
+	"strings"
+
+	"conclave/engine"
+	"conclave/engine/errcode"
+	"conclave/engine/operation"
+	"conclave/engine/view"
+	"conclave/repl/lang"
+	"conclave/repl/session/internal/backend"
+	"conclave/sql/catalog"
+	"conclave/sql/schema"
+	"conclave/sql/sqlerr"
+)
+
+// Peeker is an external store that can read a key outside any session's transaction.
+type Peeker interface {
+	// Peek returns the committed value of a key, or nil.
+	Peek(key string) (*string, error)
+}
+
+// Guard checks the writes of one statement.
+type Guard struct {
+	Catalog *catalog.Catalog
+	Store   backend.Store
+	Cluster *engine.Cluster // nil on an external store
+	Txn     backend.Txn     // nil before an autocommit transaction has begun
+	// SQLTxn is the catalog's state of Txn. It is nil unless a session has begun Txn.
+	SQLTxn *catalog.Txn
+
+	// written has the values that the statement's earlier writes give their keys, from its first write of a row on.
+	written map[string]*string
+	// tables has the tables whose rows the statement writes.
+	tables []*schema.Table
+	// err is the first failure to read an external store.
+	err error
+}
+
+// Admit returns an error if one of ops could damage a table, and none of them may run then. If a write is
+// harmless only while its key keeps its present value, Admit makes it a CPUT that expects that value.
+func (g Guard) Admit(ops []engine.Op) error {
+	for i := range ops {
+		if err := g.check(&ops[i], false); err != nil {
+			return err
+		}
+		if g.tables != nil && len(ops) > 1 {
+			if g.written == nil {
+				g.written = map[string]*string{}
+			}
+			g.written[ops[i].Key] = newValue(&ops[i])
+		}
+	}
+	if g.SQLTxn == nil {
+		return nil
+	}
+	for _, table := range g.tables {
+		g.Catalog.WroteRowKey(g.SQLTxn, table)
+	}
+	return nil
+}
+
+// AdmitLater is Admit for the compensation of a saga's step. That runs unchecked at some later time, so it must
+// be harmless whatever its keys hold by then.
+func (g Guard) AdmitLater(ops []engine.Op) error {
+	for i := range ops {
+		if err := g.check(&ops[i], true); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sqlTxn returns the transaction whose view of the schemas applies.
+func (g *Guard) sqlTxn() *catalog.Txn {
+	if g.SQLTxn == nil {
+		return &noTxn
+	}
+	return g.SQLTxn
+}
+
+// noTxn is a transaction that has done nothing. It is only read.
+var noTxn catalog.Txn
+
+// check checks an operation against each table whose name begins its key.
+func (g *Guard) check(op *engine.Op, isLater bool) error {
+	if !operation.Of(op.Kind).Writes() && op.Kind != engine.OpLock {
+		return nil
+	}
+	name := op.Key
+	if i := strings.IndexAny(name, "/@#"); i >= 0 {
+		name = name[:i]
+	}
+	for _, table := range g.Catalog.SchemasOf(g.sqlTxn(), name, g.descriptor) {
+		if err := g.checkAgainst(table, op, isLater); err != nil && g.err == nil {
+			return err
+		}
+	}
+	if owner := g.Catalog.OwnerOfCounter(g.sqlTxn(), op.Key); owner != nil && op.Kind != engine.OpLock {
+		return counterError(op.Key, owner)
+	}
+	return g.err
+}
+
+func (g *Guard) checkAgainst(table *schema.Table, op *engine.Op, isLater bool) *sqlerr.Error {
+	switch {
+	case op.Kind == engine.OpLock:
+		if op.Key == table.Name && table.IsTable() {
+			return refusal(op.Key, "holds the schema of", table).
+				Advise("LOCK TABLE %s locks the table.", schema.FormatTable(table))
+		}
+	case op.Key == table.Name:
+		return descriptorError(table)
+	case strings.HasPrefix(op.Key, table.SequencePrefix()):
+		return counterError(op.Key, table)
+	case table.IsTable() && table.IsRowKey(op.Key):
+		return g.checkRow(table, op, isLater)
+	}
+	for _, prefix := range table.Prefixes(table.Indexes...) {
+		if strings.HasPrefix(op.Key, prefix) && op.Kind != engine.OpLock {
+			return refusal(op.Key, "belongs to an index of", table).
+				Advise("INSERT, UPDATE and DELETE FROM keep the index up to date, and DROP INDEX removes it.")
+		}
+	}
+	return nil
+}
+
+// refusal returns the error that says how a key relates to a table or another object.
+func refusal(key, relation string, table *schema.Table) *sqlerr.Error {
+	return sqlerr.New(sqlerr.WrongObjectType, "the key %s %s the %s %s", lang.Quote(key), relation,
+		table.Noun(), nameOf(table)).WithCode(errcode.Reserved)
+}
+
+// nameOf returns the name of an object as a statement spells it.
+func nameOf(object *schema.Table) string {
+	if strings.HasSuffix(object.Name, ".") || strings.HasSuffix(object.Name, ":") { // a schema or a database
+		return schema.FormatName(object.LocalName())
+	}
+	return schema.FormatTable(object)
+}
+
+func descriptorError(object *schema.Table) *sqlerr.Error {
+	name := nameOf(object)
+	if !object.IsTable() {
+		return refusal(object.Name, "holds the definition of", object).
+			Advise("DROP %s %s removes it.", strings.ToUpper(object.Noun()), name)
+	}
+	// The advice shows a condition, because the user may copy the statement.
+	return refusal(object.Name, "holds the schema of", object).Advise("DELETE FROM %s WHERE ... deletes rows, "+
+		"ALTER TABLE changes the table, and DROP TABLE removes it.", name)
+}
+
+func counterError(key string, owner *schema.Table) *sqlerr.Error {
+	return refusal(key, "is a counter of", owner).
+		Advise("SELECT setval(...) and ALTER SEQUENCE ... RESTART set a sequence.")
+}
+
+// descriptor reads a key of an external store that may hold a descriptor.
+func (g *Guard) descriptor(key string) string {
+	if value := g.committed(key); value != nil && strings.HasPrefix(*value, "CREATE ") {
+		return *value
+	}
+	if g.err == nil {
+		g.Catalog.NotePlainKey(key)
+	}
+	return ""
+}
+
+// value returns the value that a write of a key would replace, or nil. It runs no event.
+func (g *Guard) value(key string) *string {
+	if value, isWritten := g.written[key]; isWritten {
+		return value
+	}
+	buffer, _ := g.Txn.(interface {
+		FirstBufferedWrite(from string) (view.Write, bool)
+	})
+	if buffer != nil {
+		if write, exists := buffer.FirstBufferedWrite(key); exists && write.Key == key {
+			return optional(write.Value, !write.Deleted)
+		}
+	}
+	return g.committed(key)
+}
+
+// committed returns the latest committed value of a key, or nil.
+func (g *Guard) committed(key string) (value *string) {
+	if g.Cluster != nil {
+		version, exists := g.Cluster.NewestVersion(key)
+		return optional(version.Value, exists && !version.Deleted)
+	}
+	if store, canPeek := g.Store.(Peeker); canPeek && g.err == nil {
+		value, g.err = store.Peek(key)
+	}
+	return value
+}
+
+func optional(value string, exists bool) *string {
+	if !exists {
+		return nil
+	}
+	return &value
+}
