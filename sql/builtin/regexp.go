@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"conclave/engine/errcode"
 	"conclave/sql/sqlerr"
@@ -45,6 +44,17 @@ func compile(pattern, flags, text string, needs need) (*matcher, *sqlerr.Error) 
 	case strings.HasPrefix(pattern, "***"):
 		return nil, unsupportedInRegexp("the prefix ***")
 	}
+	var letters substitution
+	if strings.Contains(pattern, `\y`) || strings.Contains(pattern, `\Y`) {
+		var ok bool
+		if letters, ok = asciiLettersFor(t.alphabet); !ok {
+			return nil, unsupportedInRegexp(`\y and \Y on a text with over 63 different letters and digits`).
+				Advise(`Write (^|\W) before a word, and (\W|$) after it.`)
+		}
+		copied, _ := letters.apply(string(t.alphabet))
+		t.alphabet = alphabetOf(copied)
+		t.originals = letters.inverse()
+	}
 	t.rest = pattern
 	t.ignoresCase = strings.LastIndexByte(flags, 'i') > strings.LastIndexByte(flags, 'c')
 	whole := t.alternation()
@@ -57,15 +67,16 @@ func compile(pattern, flags, text string, needs need) (*matcher, *sqlerr.Error) 
 	if t.err != nil {
 		return nil, t.err
 	}
-	return newMatcher("(?s)"+whole.text, !t.hasLazy)
+	re, err := newMatcher("(?s)"+whole.text, !t.hasLazy)
+	if err == nil {
+		re.letters = letters
+	}
+	return re, err
 }
 
 // checkSupported returns an error if what the caller needs could differ from PostgreSQL's result.
 func (t *translation) checkSupported(whole part, needs need) *sqlerr.Error {
-	isOtherLetter := func(r rune) bool { return r >= utf8.RuneSelf && isWordChar(r) }
 	switch {
-	case t.hasWordEdge && slices.ContainsFunc(t.alphabet, isOtherLetter):
-		return unsupportedInRegexp(`\y and \Y on a text with letters outside ASCII`).Advise(wordEdgeAdvice)
 	case needs == needsExistence:
 		return nil
 	case t.hasLazy && t.hasGreedy:
@@ -80,12 +91,12 @@ func (t *translation) checkSupported(whole part, needs need) *sqlerr.Error {
 	return nil
 }
 
-const wordEdgeAdvice = `Write (^|\W) before a word, and (\W|$) after it.`
-
 // matcher is a compiled regular expression.
 type matcher struct {
 	*regexp.Regexp
 	isLongest bool
+	// letters must be applied to the text before a search.
+	letters substitution
 }
 
 // newMatcher compiles a valid pattern in the syntax of package regexp, which limits its size.
@@ -97,7 +108,7 @@ func newMatcher(pattern string, isLongest bool) (*matcher, *sqlerr.Error) {
 	if isLongest {
 		re.Longest()
 	}
-	return &matcher{re, isLongest}, nil
+	return &matcher{Regexp: re, isLongest: isLongest}, nil
 }
 
 func unsupportedInRegexp(what string) *sqlerr.Error {
@@ -114,12 +125,14 @@ var (
 type translation struct {
 	rest string
 	// alphabet has the distinct characters of the text, in order.
-	alphabet    []rune
+	alphabet []rune
+	// originals has the letters that characters of the alphabet replace; see regexp_words.go.
+	originals   substitution
 	ignoresCase bool
 	depth       int // of parentheses
 
-	hasLazy, hasGreedy, hasWordEdge bool
-	err                             *sqlerr.Error
+	hasLazy, hasGreedy bool
+	err                *sqlerr.Error
 }
 
 // fail keeps the first error, and ends the translation.
@@ -167,7 +180,6 @@ var constraints = [...][2]string{{`^`, `^`}, {`$`, `$`}, {`\A`, `^`}, {`\Z`, `$`
 
 // piece translates a constraint, or an atom with its quantifier.
 func (t *translation) piece() part {
-	t.hasWordEdge = t.hasWordEdge || t.startsWith(`\y`, `\Y`)
 	for _, spelling := range constraints {
 		if t.skip(spelling[0]) {
 			return emptyPart(spelling[1])

@@ -39,7 +39,7 @@ func (t *translation) oneOf(set charSet) part {
 	text := []byte{'['}
 	for i := 0; i < len(t.alphabet); i++ {
 		first := i
-		for ; i < len(t.alphabet) && set(t.alphabet[i]); i++ {
+		for ; i < len(t.alphabet) && set(t.originals.of(t.alphabet[i])); i++ {
 			members.SetBit(members, i, 1)
 		}
 		if i > first {
