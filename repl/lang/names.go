@@ -190,7 +190,7 @@ var codes = []ErrorCode{
 	{errcode.NotNull, "NULL in a column that is NOT NULL or part of the primary key"},
 	{errcode.Unique, "two rows would have the same primary key, or the same value in a unique index"},
 	{errcode.CheckFailed, "a row would violate a CHECK constraint"},
-	{errcode.Reserved, "a table is named saga or when, or a schema has the name of a system schema"},
+	{errcode.Reserved, "a write of a key would damage a table; a table is named saga or when, or a schema like a system schema"},
 	{errcode.Unsupported, "conclave lacks this SQL feature, or cannot run the statement here: on " +
 		"PostgreSQL or etcd (--store), in a data folder (--data), under the current settings, with " +
 		"or without ENLIST's participants, or outside an exercise. The message says which"},

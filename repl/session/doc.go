@@ -62,6 +62,7 @@ package session
 //	admin       fault injection, breakpoints, virtual time, replica placement
 //	background  the queue of AFTER; the transactions of sagas and services
 //	inspect     NODES and the other tables, STATUS, DIAGRAM, CHECK, CHANGES
+//	keyguard    the refusal of writes that would damage a table
 //	journal     the compact log of statements
 //	settings    the values of SET, and the topology of a cluster
 //	backend     the interfaces to a store
