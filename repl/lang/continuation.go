@@ -23,8 +23,8 @@ const maxPrefixLen = 4 << 10
 // the buffered SQL could end here. SQL never continues with a session prefix or a psql command.
 func (p *Parser) lacksSemicolon(line string) bool {
 	h := p.pending
-	// In a routine, what looks like a session prefix may be the label of its body.
-	if h.end.Quoted() || parse.InBody(&h.end) || h.end.InRoutine() {
+	// Before the body of a routine, what looks like a session prefix may be its label.
+	if h.end.Quoted() || parse.InBody(&h.end) || h.end.AwaitsBody() {
 		return false
 	}
 	first, isForeign := firstToken(line)

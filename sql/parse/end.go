@@ -59,8 +59,8 @@ func (e *End) Nested() bool { return e.depth > 0 }
 // statement.
 func (e *End) HidesSemicolon() bool { return e.hidesSemicolon }
 
-// InRoutine reports whether the statement creates a function, a procedure or a trigger.
-func (e *End) InRoutine() bool { return e.nesting.head == headRoutine }
+// AwaitsBody reports whether the statement creates a function, a procedure or a trigger whose body has not begun.
+func (e *End) AwaitsBody() bool { return e.nesting.head == headRoutine && !e.nesting.hasBody }
 
 // InBody reports whether e is among the statements that a routine or a rule contains.
 func InBody(e *End) bool { return e.nesting.InBody() }
@@ -79,7 +79,7 @@ func EndsInBody(statement string) bool {
 		e.In(line)
 	}
 	first, _ := cutWord(statement)
-	takesCode := e.InRoutine() || isKeyword(first, "DO")
+	takesCode := e.nesting.head == headRoutine || isKeyword(first, "DO")
 	return InBody(&e) || e.inside == '$' || (takesCode && InString(&e))
 }
 
@@ -140,7 +140,7 @@ func (e *End) scan(line string) int {
 			}
 		// In code, a terminator counts unless it belongs to a body or a named argument.
 		case (c == ';' || two == "=>") && e.nesting.InBody():
-		case two == "=>" && e.depth > 0 && (e.InRoutine() || e.followsParameter):
+		case two == "=>" && e.depth > 0 && (e.nesting.head == headRoutine || e.followsParameter):
 		case c == ';', two == "=>", isComment(line[i:]):
 			return i
 		// Any other sign may open a quote, a comment or a parenthesis.

@@ -16,6 +16,7 @@ type Nesting struct {
 	head        head
 	previous    Token // the latest token of a routine that is outside parentheses
 	closedBody  bool  // that token has closed a body
+	hasBody     bool  // the body of the routine has begun, in any of its forms
 	startsInner bool  // the next token starts a statement of a body
 
 	parentheses int
@@ -96,6 +97,9 @@ func (n *Nesting) trackBodies(t Token) {
 		n.bodies--
 		n.closedBody = true
 	}
+	isQuotedBody := n.previous.IsWord("AS") && t.Class == Sign
+	isCall := n.previous.IsWord("EXECUTE") && t.isAnyWord("FUNCTION", "PROCEDURE")
+	n.hasBody = n.hasBody || n.bodies > 0 || isQuotedBody || isCall
 	n.previous = t
 }
 
@@ -109,7 +113,9 @@ func (n *Nesting) expectsName() bool {
 
 func (n *Nesting) opensBody(t Token) bool {
 	if n.isScript {
-		return t.IsWord("BEGIN")
+		// After the body, a BEGIN shows a missing semicolon, except in END TRY BEGIN CATCH of SQL Server.
+		isAfterBody := n.hasBody && n.bodies == 0 && !n.previous.IsWord("TRY")
+		return t.IsWord("BEGIN") && !isAfterBody
 	}
 	return t.IsWord("ATOMIC") && n.previous.IsWord("BEGIN")
 }
