@@ -2,9 +2,11 @@ package session
 
 import (
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/keyguard"
+	"conclave/sql/sqlerr"
 )
 
 // keyGuard returns the guard of a statement of session c.
@@ -28,6 +30,25 @@ func (s *Sessions) admitKeyOps(c *client, ops []engine.Op) *Error {
 		s.catalog.Sees(&c.conn.Txn, &ops[i])
 	}
 	return nil
+}
+
+// recheckKeyWrites fails a COMMIT or PREPARE, and rolls its transaction back, if one of its keys has become part
+// of a table since it was written. It returns nil for any other statement.
+func (s *Sessions) recheckKeyWrites(c *client, st lang.Stmt) *Error {
+	_, isCommit := st.(lang.Commit)
+	_, isPrepare := st.(lang.Prepare)
+	if (!isCommit && !isPrepare) || c.Txn == nil || c.conn.HasFailed() {
+		return nil
+	}
+	refusal, isRefused := s.keyGuard(c).Recheck().(*sqlerr.Error)
+	if !isRefused {
+		return nil
+	}
+	id := c.TxnID()
+	s.rollBackQuietly(c)
+	c.clearTxn()
+	return errs.New(errcode.Conflict, "%s is rolled back, because a schema has changed since its write: %s",
+		id, refusal.What).Advise("%s", refusal.Fix)
 }
 
 // admitStep refuses a DO whose writes or compensation could damage a table. Its saga stays open.

@@ -70,6 +70,18 @@ func (c *Catalog) NotePlainKey(key string) {
 	lazymap.Set(&c.plainKeys, key, true)
 }
 
+// NamesChangedSince returns the sorted names whose schemas have been written since t began, or may yet be.
+func (c *Catalog) NamesChangedSince(t *Txn) (names []string) {
+	isOpen := func(d draft) bool { return c.Store.Outcome(d.txn) == Undecided }
+	for name, cached := range c.tables {
+		if cached.schemaChangedAt > t.beganAt || slices.ContainsFunc(cached.drafts, isOpen) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
 // OwnerOfCounter returns the table or sequence that counts in a key, or nil. A counter keeps its key when its
 // owner is renamed, so the key does not tell.
 func (c *Catalog) OwnerOfCounter(t *Txn, key string) *schema.Table {

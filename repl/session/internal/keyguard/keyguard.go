@@ -77,6 +77,33 @@ func (g Guard) AdmitLater(ops []engine.Op) error {
 	return nil
 }
 
+// Recheck returns an error if the transaction must not commit, because it has written a key before another
+// transaction gave that key to a table. It sees the writes of the simulated cluster only. It cannot tell them
+// from those of SQL, so it skips a transaction that has written tables.
+func (g Guard) Recheck() error {
+	buffer, isSimulated := g.Txn.(writeBuffer)
+	if !isSimulated || g.SQLTxn.HasWritten() || !g.Txn.HasWritten() {
+		return nil
+	}
+	for _, name := range g.Catalog.NamesChangedSince(g.SQLTxn) {
+		end := schema.PrefixEnd(name + "@") // the greatest of the separators
+		write, exists := buffer.FirstBufferedWrite(name)
+		for exists && write.Key < end {
+			op := engine.Op{Kind: engine.OpCPut, Key: write.Key, New: optional(write.Value, !write.Deleted)}
+			if err := g.check(&op, true); err != nil {
+				return err
+			}
+			write, exists = buffer.FirstBufferedWrite(write.Key + "\x00")
+		}
+	}
+	return nil
+}
+
+// writeBuffer is a transaction of the simulated cluster.
+type writeBuffer interface {
+	FirstBufferedWrite(from string) (view.Write, bool)
+}
+
 // sqlTxn returns the transaction whose view of the schemas applies.
 func (g *Guard) sqlTxn() *catalog.Txn {
 	if g.SQLTxn == nil {
@@ -177,10 +204,7 @@ func (g *Guard) value(key string) *string {
 	if value, isWritten := g.written[key]; isWritten {
 		return value
 	}
-	buffer, _ := g.Txn.(interface {
-		FirstBufferedWrite(from string) (view.Write, bool)
-	})
-	if buffer != nil {
+	if buffer, isSimulated := g.Txn.(writeBuffer); isSimulated {
 		if write, exists := buffer.FirstBufferedWrite(key); exists && write.Key == key {
 			return optional(write.Value, !write.Deleted)
 		}
