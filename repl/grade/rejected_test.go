@@ -56,3 +56,13 @@ func TestErrorCostsItsLineOrItsBody(t *testing.T) {
 		}
 	}
 }
+
+func TestErrorAbortsBlockInPostgresDialect(t *testing.T) {
+	t.Parallel()
+	rubric := parse(t, "SET dialect postgres\n# submission\n# task (1 point): nothing is kept\nGET a => NIL\n")
+	for _, mistake := range []string{"UPDTE t SET v = 1;", "UPDATE t\nSET v = = 1;"} {
+		if got := gradeText(t, rubric, t.TempDir(), "BEGIN\nPUT a 1\n"+mistake+"\nCOMMIT\n"); got.Score != 1 {
+			t.Errorf("%q: %+v", mistake, got)
+		}
+	}
+}

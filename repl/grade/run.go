@@ -190,6 +190,8 @@ func (a *attempt) runSubmission(src []byte) {
 		if err := unit.FirstError(); err != nil && unit.Last > unit.First {
 			numDone = lastRejectedLine(unit, lines)
 			a.addRejection(unit.First, numDone, err)
+			// In the postgres dialect, the error aborts the open transaction.
+			a.sess.Execute(lang.Statement{Pos: err.Pos, Session: err.Session, Node: lang.Invalid{Err: err}}, a.place())
 			continue
 		}
 		a.result.IsEmpty = a.result.IsEmpty && len(unit.Stmts) == 0

@@ -63,7 +63,7 @@ func (c *client) applyToBlock(r *Result, set *settings.Settings) {
 		if postgres && c.Txn != nil && r.Error.Code != errcode.Busy && isSQLOrData(r.Stmt) {
 			c.conn.SetFailed(true)
 		}
-		setSQLState(r.Error, postgres || isSQL(r.Stmt))
+		setSQLState(r.Error, postgres || isReadAsSQL(r.Stmt))
 	}
 }
 
@@ -100,10 +100,18 @@ func setSQLState(e *Error, needsState bool) {
 	}
 }
 
-// isSQL reports whether st is SQL, even with a syntax error.
-func isSQL(st lang.Stmt) bool {
+// isReadAsSQL reports whether the reader has taken st for SQL, even with a syntax error.
+func isReadAsSQL(st lang.Stmt) bool {
 	bad, isInvalid := st.(lang.Invalid)
 	return isInvalid && (bad.Err.InSQL || bad.Err.State != "") || lang.TreeOf(st) != nil
+}
+
+// isSQL reports whether st is SQL, or has a syntax error that the postgres dialect treats as one of SQL.
+func isSQL(st lang.Stmt) bool {
+	if bad, isInvalid := st.(lang.Invalid); isInvalid {
+		return mayBeSQLOrData(bad.Err)
+	}
+	return lang.TreeOf(st) != nil
 }
 
 // isSQLOrData reports whether st is SQL, or reads or writes keys.

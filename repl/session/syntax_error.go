@@ -14,6 +14,7 @@ import (
 	"conclave/repl/lang/warning"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	sqlparse "conclave/sql/parse"
 	"conclave/util/text/phrase"
 )
 
@@ -43,18 +44,37 @@ func (c *client) checkTxnID(st lang.Statement) lang.Statement {
 // syntaxError returns the error of session c's statement that did not parse.
 func syntaxError(s *Sessions, c *client, e *lang.Error) *Error {
 	message, _ := s.fitGuess(c, e)
+	abortsTxn := c.Txn != nil && s.isPostgres() && mayBeSQLOrData(e)
+	// Advice on how to repeat the statement in its transaction would be wrong.
+	if abortsTxn && e.Txn != 0 {
+		message = e.Message
+	}
 	err := errs.New(e.Code, "%s", message)
 	err.State = e.State
-	invalid := lang.Invalid{Err: e}
-	if failsTxn := c.Txn != nil && s.isPostgres() && isSQL(invalid); failsTxn {
+	if abortsTxn {
 		return err
 	}
 	line := s.line.rejected
 	if len(line) < 2 {
-		line = []lang.Statement{{Session: c.Name, Node: invalid}}
+		line = []lang.Statement{{Session: c.Name, Node: lang.Invalid{Err: e}}}
 	}
 	err.Fix = s.offer(c, s.correctLine(line))
 	return err
+}
+
+// mayBeSQLOrData reports whether a statement that did not parse may have been meant as a part of a transaction. That
+// holds unless it is a command of psql, pasted output, or starts with a keyword that only controls or inspects the cluster.
+func mayBeSQLOrData(e *lang.Error) bool {
+	word, _, _ := strings.Cut(strings.ToUpper(e.Text), " ")
+	switch {
+	case e.InSQL, e.State != "", sqlparse.StartsUtility(word), word == "DROP":
+		return true
+	case e.Answer != "", strings.HasPrefix(word, `\`):
+		return false
+	}
+	return !slices.Contains(lang.Keywords(), word) || slices.ContainsFunc(lang.Rows(), func(row *lang.Row) bool {
+		return (row.Word == word || row.Also == word) && row.Does.Has(trait.Begins|trait.Transactional|trait.Ends)
+	})
 }
 
 // guess has the statements that were probably meant, or "", and the session in which they must run.
