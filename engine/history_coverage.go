@@ -19,3 +19,16 @@ func (t Tooling) Invariants() []tooling.InvariantState {
 	defer lock(t.cluster).Unlock()
 	return clientsOf(t.cluster).History.Invariants()
 }
+
+// VerifyInvariants is the part of [Cluster.Verify] that returns ErrInvariant.
+func (t Tooling) VerifyInvariants() error {
+	defer lock(t.cluster).Unlock()
+	return clientsOf(t.cluster).History.VerifyInvariants()
+}
+
+// TakeUnreportedViolation returns ErrInvariant if, since the last call, a commit has left an
+// invariant violated and its client was not told, as after ErrOutcomeUnknown.
+func (t Tooling) TakeUnreportedViolation() error {
+	defer lock(t.cluster).Unlock()
+	return clientsOf(t.cluster).History.TakeUnreportedViolation()
+}

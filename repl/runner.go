@@ -129,6 +129,9 @@ func (r *runner) startCluster(config session.Config) error {
 	if r.tty != nil && (config.Policy == session.Prompt || r.opts.Stay) {
 		sess.ExpectBack()
 	}
+	if !r.opts.IsLesson && !r.opts.Stay && config.Policy != session.Prompt {
+		sess.Tooling().FailOnWaits()
+	}
 	r.sess.Store(sess)
 	r.latestResults = keptResults{}
 	if r.tty != nil && webpage.Current != nil {

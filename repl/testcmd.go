@@ -1,6 +1,7 @@
 package repl
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -72,9 +73,6 @@ func Test(o *Options) int {
 			tests = append(tests, t)
 		}
 	}
-	if len(tests) == 0 {
-		r.printError("conclave: no .kv files in " + lang.Escape(strings.Join(names, ", ")))
-	}
 	if o.JUnit != "" {
 		if err := userfile.WriteOutput(o.JUnit, junitXML(tests), o.Stderr); err != nil {
 			message := fmt.Sprintf("conclave: cannot write %s: %v", o.JUnit, paths.Cause(err))
@@ -99,22 +97,30 @@ func checkJUnitFile(report string, names []string) error {
 }
 
 // findScripts returns name if it is a file, or else the .kv files under it in lexical order. It
-// skips directories whose names start with a dot.
+// skips directories whose names start with a dot. A folder without a script is an error.
 func findScripts(name string) (files []string, err error) {
 	if info, err := os.Stat(name); isStdin(name) || (err == nil && !info.IsDir()) {
 		return []string{name}, nil
 	}
-	err = filepath.WalkDir(name, func(path string, d fs.DirEntry, err error) error {
+	// WalkDir follows no link, but a final separator makes the system resolve one that is named.
+	root := name
+	if info, err := os.Lstat(name); err == nil && info.Mode()&fs.ModeSymlink != 0 {
+		root += string(filepath.Separator)
+	}
+	err = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
-		case d.IsDir() && path != name && strings.HasPrefix(d.Name(), "."):
+		case d.IsDir() && path != root && strings.HasPrefix(d.Name(), "."):
 			return fs.SkipDir
 		case !d.IsDir() && strings.EqualFold(filepath.Ext(path), ".kv"):
 			files = append(files, path)
 		}
 		return nil
 	})
+	if err == nil && len(files) == 0 {
+		err = errors.New("no .kv files in this folder")
+	}
 	return files, err
 }
 
@@ -176,7 +182,7 @@ func (o *jsonWriter) testFailure(f *testFailure) {
 // testScript runs a script within the time limit. It returns its first failure, or nil, and its warnings.
 func (r *runner) testScript(path string) (*testFailure, []placedWarning) {
 	var timedOut atomic.Bool
-	warnings := &testWarnings{isReported: map[violationSource]bool{}}
+	warnings := &testWarnings{}
 	if r.opts.Timeout == 0 {
 		failure := r.firstFailure(path, &timedOut, warnings)
 		return failure, warnings.list
@@ -221,6 +227,7 @@ func (r *runner) firstFailure(path string, timedOut *atomic.Bool, warnings *test
 	if err != nil {
 		return fileFailure(errcode.Unavailable, err.Error())
 	}
+	sess.Tooling().FailOnWaits()
 	if !timedOut.Load() { // otherwise the next script may be running
 		r.sess.Store(sess)
 	}
@@ -230,9 +237,6 @@ func (r *runner) firstFailure(path string, timedOut *atomic.Bool, warnings *test
 			break
 		}
 		sess.Stream(st, session.Place{File: path}, func(res *session.Result) { warnings.addResult(sess, res) })
-	}
-	if !sess.Halted() {
-		warnings.addPendingCheck(sess)
 	}
 	sess.End()
 	if report := sess.Tooling().ScriptReport(); len(report.Failures) > 0 {

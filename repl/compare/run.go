@@ -116,7 +116,7 @@ func (r *run) sessionConfig(c session.Config) session.Config {
 	return session.Config{
 		Nodes: c.Nodes, Seed: c.Seed, Splits: c.Splits, ReadFile: c.ReadFile, Lessons: c.Lessons,
 		Replicas: c.Replicas, Sites: c.Sites, Policy: session.KeepGoing,
-		Tooling: session.ToolingConfig{Exercises: c.Tooling.Exercises},
+		Tooling: session.ToolingConfig{Exercises: c.Tooling.Exercises, LeavesViolations: true},
 	}
 }
 

@@ -21,8 +21,8 @@ type PlacedLimit struct {
 //
 // It serves the checkers that give one verdict on a run of a whole script, `conclave test` and COMPARE:
 //
-//   - A commit whose client gets OUTCOME_UNKNOWN can violate an invariant, and no statement returns
-//     INVARIANT.
+//   - A commit whose client gets OUTCOME_UNKNOWN can violate an invariant, and under COMPARE no
+//     statement returns INVARIANT.
 //   - A forgotten COMMIT can keep a transaction out of a cycle, so that CHECK passes.
 type LimitTracker struct {
 	// cluster is that of the latest result. violations and unended describe it.
@@ -81,12 +81,12 @@ func (t *LimitTracker) updateViolations(res *session.Result) {
 	t.violations = now
 	// The commit of a resumed statement shows in the sums one result earlier than its error.
 	if reports && !hasChanged && !isBack {
-		t.MarkReported()
+		t.markReported()
 	}
 }
 
-// MarkReported says that the user knows of the invariants that do not hold now.
-func (t *LimitTracker) MarkReported() {
+// markReported says that the user knows of the invariants that do not hold now.
+func (t *LimitTracker) markReported() {
 	for i := range t.violations {
 		t.violations[i].isReported = true
 	}

@@ -20,9 +20,6 @@ type Timed = background.Timed
 // Fired returns the statements that AFTER has run since the last statement began, in order.
 func (s *Sessions) Fired() []Timed { return s.timers.Fired }
 
-// PendingCheck returns the first CHECK that AFTER has yet to run, or nil, and the place of that AFTER.
-func (t Tooling) PendingCheck() (*Timed, Place) { return t.sessions.timers.PendingCheck() }
-
 // handleAfter schedules a statement to run in a session after a delay of virtual time.
 func handleAfter(s *Sessions, call *callState, st lang.After) *Error {
 	if journal.IsExternal(st.Then) {

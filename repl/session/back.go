@@ -131,11 +131,18 @@ func (s *Sessions) replayEntry(i int, last bool) {
 			c.last, c.lastEntry = e.Result, i
 		}
 		return
+	case traits.Has(journal.Expect):
+		c, _ := s.clients.resolve(e.Original().Session)
+		if expect, isExpect := e.Statement.Node.(lang.Expect); isExpect {
+			c.expectWaits(expect)
+		}
+		return
+	// A CHECK returns a pending violation, which must not be returned again.
+	case len(s.violations.pending) > 0 && isCheck(e.Statement.Node):
 	// The statement is skipped, but it may have been the first use of its session.
 	case traits.Has(journal.ReadOnly) && !traits.Has(journal.KeepsLast) && !last &&
 		// In the postgres dialect, even a failed EXPLAIN or a syntax error fails the transaction.
-		(s.settings.Dialect != settings.Postgres || !isSQL(e.Statement.Node)),
-		traits.Has(journal.Expect):
+		(s.settings.Dialect != settings.Postgres || !isSQL(e.Statement.Node)):
 		s.clients.resolve(e.Original().Session)
 		return
 	}

@@ -119,6 +119,7 @@ func (s *Sessions) newBackgroundCall(c *client, st lang.Stmt, at Place, by resul
 func (s *Sessions) finishBackgroundCall(call *callState, err *Error) {
 	call.finish(s, err)
 	if call.Result.Status != Waiting {
+		s.violations.observe(call.client, &call.Result)
 		s.ready = append(s.ready, &wait{client: call.client, entry: -1, result: call.Result})
 		return
 	}

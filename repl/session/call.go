@@ -341,6 +341,7 @@ func (s *Sessions) deliver(c *client, r *Result, entry int, emit func(*Result)) 
 	case c.successor != nil:
 		c.successor.last, c.successor.lastEntry = r, entry
 	default:
+		s.returnViolation(c, r)
 		s.trackResult(c, r, entry)
 	}
 	// A replay offers no fix, so the result that the session keeps must not mention one.

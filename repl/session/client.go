@@ -70,6 +70,7 @@ type wait struct {
 	entry      int    // journal index, or -1
 	unreported bool   // no Waiting result was emitted, so the final one is not marked Resumed
 	result     Result // the final result, filled in as far as it is known
+	isExpected bool   // an EXPECT has matched the wait, so the script may end during it
 	// nodesBefore is the state of the nodes when an admin operation began. It is nil for other statements.
 	nodesBefore *admin.Nodes
 }

@@ -113,6 +113,7 @@ func handleReset(s *Sessions, call *callState,
 func (s *Sessions) restart(call *callState, topology settings.Topology) *Error {
 	old, lost := s.clients.all, lostKeysNote(s.cluster, call.Place, !s.journal.Dropped)
 	prepared := s.cluster.Prepared()
+	unfinished := s.unfinishedBeforeRestart(call.Place)
 	if err := s.enlisted.discard(func() error { return s.startCluster(topology) }); err != nil {
 		return errs.From(err)
 	}
@@ -127,6 +128,7 @@ func (s *Sessions) restart(call *callState, topology settings.Topology) *Error {
 	call.Note(lost)
 	s.enlisted.votes = votes{}
 	s.closeErrors(old...) // these sessions will run no further statement
+	s.addFailures(unfinished...)
 	return nil
 }
 

@@ -188,6 +188,7 @@ func handleInvariant(s *Sessions, call *callState, st lang.Invariant) *Error {
 	if end := s.enlisted.scanEnd(from, to); end != to {
 		st.Span = lang.Span{HasFrom: true, From: from, HasTo: true, To: end}
 	}
+	s.violations.hasInvariant = true
 	return s.inspector().Invariant(call.shared(), st)
 }
 

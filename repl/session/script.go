@@ -218,14 +218,14 @@ func (s *Sessions) addFailures(f ...Failure) bool {
 	return !s.script.halted
 }
 
-// Pending returns the failures that End would add now: unmatched errors, and crash points that have
-// not fired.
+// Pending returns the failures that End would add now: unmatched errors, and unfinished work such as
+// a crash point that has not fired.
 func (s *Sessions) Pending() []Failure {
 	var pending []Failure
 	for _, c := range s.clients.all {
 		pending = append(pending, c.openErrors...)
 	}
-	return append(pending, unfiredCrashPoints(&s.admin)...)
+	return append(pending, s.unfinishedWork()...)
 }
 
 // closeErrors turns the open errors of clients into failures, when they run their next statement or
@@ -254,10 +254,13 @@ func inOrder(list []Failure) []Failure {
 // followed at once by a resumed result of the same session.
 func handleExpect(s *Sessions, call *callState, st lang.Expect) *Error {
 	last := call.client.last
+	holds := call.client.expectWaits(st)
+	if last == nil && holds {
+		return nil
+	}
 	if last == nil {
 		return errs.New(errcode.Expectation, "%s has no result yet to compare.", call.client.Name)
 	}
-	holds := false
 	for _, a := range st.Alternatives {
 		fit := last.Fits(a)
 		switch a.(type) {

@@ -19,9 +19,9 @@ type Ending struct {
 	Failures []Failure
 }
 
-// End closes the run: at the end of input, at QUIT, or after a failure. Unmatched errors become
-// failures, and open transactions are rolled back. Ending.Failures holds only new failures, and
-// none if the script had already halted.
+// End closes the run: at the end of input, at QUIT, or after a failure. Unmatched errors and unfinished
+// work become failures, and open transactions are rolled back. Ending.Failures holds only new failures,
+// and none if the script had already halted.
 func (s *Sessions) End() Ending {
 	var e Ending
 	known := len(s.script.failures)
@@ -31,10 +31,10 @@ func (s *Sessions) End() Ending {
 	}
 	if !s.script.halted {
 		s.closeErrors(s.clients.all...)
-		for _, f := range unfiredCrashPoints(&s.admin) {
-			if s.tracksFailures() {
-				s.addFailures(f)
-			} else {
+		if s.tracksFailures() {
+			s.addFailures(s.unfinishedWork()...)
+		} else {
+			for _, f := range unfiredCrashPoints(&s.admin) {
 				e.Notes = append(e.Notes, f.Message) // at the prompt it is only a note
 			}
 		}

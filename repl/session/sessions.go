@@ -71,6 +71,7 @@ type Sessions struct {
 	enlisted     enlistState
 
 	needsExactReplay bool          // see Tooling.SetExactReplay
+	failsOnWaits     bool          // see Tooling.FailOnWaits
 	isPlayingBack    func() bool   // see Tooling.ObservePlayback; nil without a dashboard
 	promptResults    promptResults // see Tooling.SetPromptResults
 }
@@ -89,6 +90,7 @@ type state struct {
 	rollbackCauses rollbackCauses
 	admin          admin.Admin
 	incomplete     incompleteTxns
+	violations     violations
 	turnState
 	play          playState
 	catalog       *catalog.Catalog
@@ -152,6 +154,7 @@ func (s *Sessions) open(store Store) {
 	s.turnState = turnState{jobs: background.NewRunner(store, s.cluster, s.catalog)}
 	s.play = playState{}
 	s.incomplete = nil
+	s.violations = violations{}
 	s.clients.current = s.clients.add(mainSession)
 	s.stateReplaced()
 }

@@ -25,6 +25,9 @@ type ToolingConfig struct {
 	// PassesErrors lets scripts go on after an error such as CONFLICT. It is for commands that have no
 	// flag --keep-going, so their advice does not name that flag.
 	PassesErrors bool
+	// LeavesViolations means that no statement returns a violation of background work. It is for a caller
+	// that reports those itself.
+	LeavesViolations bool
 
 	// Exercises provides the exercises of EXERCISE. If it is nil, there are none.
 	Exercises Exercises

@@ -152,6 +152,7 @@ func (s *Sessions) resume(w *wait) *wait {
 	if _, err := s.takeResult(w.client, &w.result, w.ticket); err != nil {
 		w.result.Status, w.result.Error = Failed, err
 	}
+	s.violations.observe(w.client, &w.result)
 	if w.nodesBefore != nil {
 		s.admin.ReportChanges(&w.result, w.result.Error, w.nodesBefore)
 	}

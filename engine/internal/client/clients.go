@@ -41,6 +41,7 @@ type Clients struct {
 func (c *Clients) Init(sched *scheduler.Scheduler, mu scheduler.Locker) {
 	c.sched, c.Mutex = sched, mu
 	c.History.World, c.History.OldestStartTS = sched.World, c.oldestStartTS
+	c.History.IsOpen = c.isOpen
 	sched.WaitsForEvents = c.hasRunningOp
 }
 
@@ -121,6 +122,8 @@ func (c *Clients) findOpen(id base.TxnID) *Txn {
 	}
 	return t
 }
+
+func (c *Clients) isOpen(id base.TxnID) bool { return c.findOpen(id) != nil }
 
 // oldestStartTS returns the start timestamp of the oldest transaction that its client has not
 // ended, or the latest timestamp if there is none.

@@ -21,6 +21,8 @@ type invariants struct {
 	next     int                     // all entries before this index have been applied
 	applied  map[trace.Position]bool // entries after that index that have been applied
 	prepared map[base.TxnID][]*wal.Prepared
+	// unchecked has the commits that have been applied, and that CheckInvariants has not seen.
+	unchecked []uncheckedCommit
 }
 
 // SetInvariant checks v from now on, at every commit that writes one of its keys. It replaces an
@@ -37,6 +39,7 @@ func (st *Store) SetInvariant(v check.Invariant) error {
 	}
 	var oldList []*check.Monitor
 	if st.invariants != nil {
+		st.checkUnacknowledged()
 		oldList = st.invariants.monitors
 	}
 	now := uint64(st.World.Shared.Oracle.Last())
@@ -66,6 +69,10 @@ func (st *Store) SetInvariant(v check.Invariant) error {
 
 // resetMonitors creates a new monitor for each one in list, and replays all commits so far.
 func (st *Store) resetMonitors(list []*check.Monitor) {
+	var unchecked []uncheckedCommit
+	if st.invariants != nil {
+		unchecked = st.invariants.unchecked
+	}
 	st.invariants = nil
 	if len(list) == 0 {
 		return
@@ -81,6 +88,7 @@ func (st *Store) resetMonitors(list []*check.Monitor) {
 		st.invariants.monitors = append(st.invariants.monitors, m)
 	}
 	st.catchUp()
+	st.invariants.unchecked = unchecked
 }
 
 // catchUp applies the records that have become durable since the last call.
@@ -158,6 +166,10 @@ func (inv *invariants) removePrepared(id base.TxnID, rangeID base.RangeID) *wal.
 }
 
 func (inv *invariants) applyWrites(id base.TxnID, ts base.TS, writes []base.Write) {
+	if len(writes) > 0 {
+		inv.removeUnchecked(id)
+		inv.unchecked = append(inv.unchecked, uncheckedCommit{id, ts})
+	}
 	for _, monitor := range inv.monitors {
 		for _, w := range writes {
 			monitor.AddWrite(uint64(id), uint64(ts), w.Key, w.Value.Data, w.Value.Tombstone)
@@ -176,6 +188,7 @@ func (st *Store) CheckInvariants(id base.TxnID, ts base.TS) error {
 
 func (st *Store) checkInvariants(id base.TxnID, ts base.TS) error {
 	st.catchUp()
+	st.invariants.removeUnchecked(id)
 	for _, monitor := range st.invariants.monitors {
 		if !monitor.WasWrittenBy(uint64(id), uint64(ts)) {
 			continue

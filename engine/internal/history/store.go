@@ -15,6 +15,10 @@ import (
 type Store struct {
 	World         *node.World
 	OldestStartTS func() base.TS // returns the start timestamp of the oldest open transaction
+	// IsOpen reports whether a transaction's client has yet to end it.
+	IsOpen func(base.TxnID) bool
+	// unreported is the result of the next TakeUnreportedViolation.
+	unreported error
 	// Reserved translates IDs to the serial numbers by which transactions are stored.
 	Reserved base.ReservedIDs
 	// Cancelled, if not nil, is polled by Export and NewChecker, which return nil once it is true.
@@ -160,6 +164,7 @@ func (st *Store) trim() {
 	log := st.World.DecisionLog
 	end := log.End()
 	if st.invariants != nil {
+		st.checkUnacknowledged() // before Compact drops their changes
 		// Keep the entries that the invariant monitors have not read yet.
 		end = st.invariants.next
 		horizon := uint64(st.World.Shared.Oracle.Settled(st.OldestStartTS()))

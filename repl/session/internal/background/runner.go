@@ -80,6 +80,10 @@ type Runner struct {
 	chains    service.Chains
 	notes     []string          // for the current statement
 	warnings  []warning.Warning // for the current statement
+
+	// violation and violatingSaga are the results of the next TakeViolation.
+	violation     error
+	violatingSaga string
 }
 
 // NewRunner returns an idle Runner. The caller must set Host.
@@ -225,4 +229,12 @@ func (r *Runner) Fingerprint() (text string, txns []uint64) {
 		text += fmt.Sprintln(d.name, d.turn)
 	}
 	return text, txns
+}
+
+// TakeViolation returns the first violation of an invariant by a compensation that no statement waited for,
+// and the name of its saga. err is nil if there has been none since the last call.
+func (r *Runner) TakeViolation() (saga string, err error) {
+	err = r.violation
+	r.violation = nil
+	return r.violatingSaga, err
 }

@@ -9,7 +9,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/lang/warning"
 	"conclave/repl/once"
@@ -226,12 +225,9 @@ func (run *SagaRun) jobDone() {
 		run.finish(run.call.Err)
 		return
 	}
-	if run.job.violation != nil {
-		err := errs.From(run.job.violation)
-		limit := verdict.BackgroundViolation{
-			Saga: lang.Quote(run.call.Name), Error: verdict.NewStatementError(err.Code, err.Message, err.Advice),
-		}
-		r.warnings = append(r.warnings, warning.ForLimit(limit))
+	if run.job.violation != nil && r.violation == nil {
+		r.violation = run.job.violation
+		r.violatingSaga = run.call.Name
 	}
 	switch r.rememberSaga(run.call.Handle); {
 	case run.call.Err == nil && run.call.Told == "": // an expiry has found nothing to do
