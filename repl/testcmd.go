@@ -1,7 +1,6 @@
 package repl
 
 import (
-	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -73,6 +72,10 @@ func Test(o *Options) int {
 			tests = append(tests, t)
 		}
 	}
+	if len(tests) == 0 {
+		r.printError("conclave: no .kv files in " + lang.Escape(strings.Join(names, ", ")))
+		r.failed = true
+	}
 	if o.JUnit != "" {
 		if err := userfile.WriteOutput(o.JUnit, junitXML(tests), o.Stderr); err != nil {
 			message := fmt.Sprintf("conclave: cannot write %s: %v", o.JUnit, paths.Cause(err))
@@ -97,7 +100,7 @@ func checkJUnitFile(report string, names []string) error {
 }
 
 // findScripts returns name if it is a file, or else the .kv files under it in lexical order. It
-// skips directories whose names start with a dot. A folder without a script is an error.
+// skips directories whose names start with a dot.
 func findScripts(name string) (files []string, err error) {
 	if info, err := os.Stat(name); isStdin(name) || (err == nil && !info.IsDir()) {
 		return []string{name}, nil
@@ -118,9 +121,6 @@ func findScripts(name string) (files []string, err error) {
 		}
 		return nil
 	})
-	if err == nil && len(files) == 0 {
-		err = errors.New("no .kv files in this folder")
-	}
 	return files, err
 }
 

@@ -36,7 +36,7 @@ func (run *runner) checkLimits() []verdict.Limit {
 	if slices.ContainsFunc(run.crashed, func(node string) bool { return !slices.Contains(live, node) }) {
 		return nil
 	}
-	limits := append(verdict.LimitsOf(run.cluster), verdict.ViolatedInvariants(run.cluster)...)
+	limits := verdict.LimitsOf(run.cluster)
 	for _, check := range run.program.checks {
 		search := run.cluster.Tooling().Search(session.LevelOf(check))
 		limits = append(limits, verdict.LimitsOfSearch(search)...)

@@ -138,7 +138,12 @@ func (p *Program) filter(stmts []lang.Statement) (kept, checks []lang.Statement,
 		case lang.Load:
 			return nil, nil, p.errorAt(st, "LOAD has too many interleavings to explore: write a few transactions")
 		case lang.After:
-			kept = p.appendAfter(kept, st, node.Then)
+			if check, isCheck := node.Then.(lang.Check); isCheck { // it may run in any state
+				st.Node = check
+				checks = append(checks, st)
+			} else {
+				kept = p.appendAfter(kept, st, node.Then)
+			}
 		case lang.Check:
 			checks = append(checks, st)
 		case lang.Set:

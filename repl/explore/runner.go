@@ -183,6 +183,9 @@ func (run *runner) apply(tr transition) error {
 	run.cluster.FireAlarm()
 	run.immediate = run.cluster.Explorer().RunImmediate(run.canStillCrash)
 	run.sessions.Drain(run.onResult)
+	if err := run.sessions.Tooling().PendingViolation(); err != nil && run.invariantError == "" {
+		run.invariantError = err.Message
+	}
 	return nil
 }
 

@@ -94,6 +94,10 @@ func (s *Sessions) returnViolation(c *client, r *Result) {
 	if r.Status == OK {
 		r.Status = Failed
 		r.Error = v.pending[0].err
+		if isCheck(r.Stmt) { // it has not passed
+			r.Anomalies = nil
+			r.Told = nil
+		}
 	}
 	if r.Error != nil {
 		if i := v.indexOf(r.Error.Code); i >= 0 {

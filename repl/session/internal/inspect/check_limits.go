@@ -14,7 +14,6 @@ func (in *Inspector) checkLimits(hasPassed bool) []verdict.Limit {
 	limits := verdict.LimitsOf(in.Cluster)
 	if hasPassed {
 		limits = append(limits, in.unloggedAborts()...)
-		limits = append(limits, verdict.ViolatedInvariants(in.Cluster)...)
 	}
 	return limits
 }

@@ -72,6 +72,12 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 	for _, limit := range limits {
 		x.Warn(warning.ForLimit(limit))
 	}
+	if len(anomalies) == 0 && in.Cluster != nil {
+		if violated := verdict.ViolatedInvariants(in.Cluster); violated != nil {
+			x.Result.Anomalies = nil // an empty list is a pass
+			return errs.New(errcode.Invariant, "%s.", violated[0].Message())
+		}
+	}
 	if len(x.Result.Anomalies) == 0 {
 		x.Tell("no anomaly in " + phrase.Count(txns, "transaction"))
 		mayHint := LevelOf(st) == engine.CheckOwn && strings.HasPrefix(x.Result.File, stmt.Interactive)
