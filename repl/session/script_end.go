@@ -32,7 +32,7 @@ func (s *Sessions) End() Ending {
 	if !s.script.halted {
 		s.closeErrors(s.clients.all...)
 		if s.tracksFailures() {
-			s.addFailures(s.unfinishedWork()...)
+			s.addFailures(append(s.unfinishedWork(), s.unexpectedWaits()...)...)
 		} else {
 			for _, f := range unfiredCrashPoints(&s.admin) {
 				e.Notes = append(e.Notes, f.Message) // at the prompt it is only a note

@@ -10,14 +10,14 @@ import (
 )
 
 // A script must not pass because its work never ran. So it fails if it ends, or discards its cluster, with
-// a crash point that has not fired, a scheduled CHECK that has not run, a violation that no statement has
-// returned, or a waiting statement that it does not expect to wait.
+// a crash point that has not fired, a scheduled CHECK that has not run, or a violation that no statement has
+// returned. It also fails if it ends during a wait that it does not expect.
 
-// FailOnWaits makes the script fail if a statement never ends its wait, unless it is expected to wait. It
+// FailOnWaits makes the script fail if it ends while a statement waits, unless it expects that wait. It
 // is for the commands whose exit code judges a script, and not for those that present one.
 func (t Tooling) FailOnWaits() { t.sessions.failsOnWaits = true }
 
-// unfinishedWork returns a failure for each piece of unfinished work on the current cluster.
+// unfinishedWork returns a failure for each piece of unfinished work on the current cluster, except for waits.
 func (s *Sessions) unfinishedWork() []Failure {
 	var list []Failure
 	add := func(at Place, code, message string) {
@@ -33,17 +33,30 @@ func (s *Sessions) unfinishedWork() []Failure {
 			"%s, scheduled for %v, never ran. ADVANCE to that time, or cancel it with AFTER CLEAR.",
 			check.Statement, check.Time))
 	}
+	return append(s.script.saved.withoutOwn(list), unfiredCrashPoints(&s.admin)...)
+}
+
+// unexpectedWaits returns a failure for each waiting statement that the script does not expect to wait.
+func (s *Sessions) unexpectedWaits() (list []Failure) {
+	if !s.failsOnWaits {
+		return nil
+	}
 	for _, c := range s.clients.all {
 		for _, w := range c.waits {
-			if s.failsOnWaits && !w.isExpected {
-				add(Place{File: w.result.File, Line: w.result.Line}, errcode.Expectation, s.describeUnfinished(w))
+			if !w.isExpected {
+				list = append(list, Failure{
+					File: w.result.File, Line: w.result.Line, Code: errcode.Expectation, Message: s.describeUnfinished(w),
+				})
 			}
 		}
 	}
-	// A saved run ends wherever its author was, and whoever opens it goes on from there. SAVE itself
-	// disarms the crash points.
-	list = slices.DeleteFunc(list, s.script.saved.isDifference)
-	return append(list, unfiredCrashPoints(&s.admin)...)
+	return s.script.saved.withoutOwn(list)
+}
+
+// withoutOwn removes the unfinished work of the saved file. A saved run ends wherever its author was, and
+// whoever opens it goes on from there.
+func (r *savedRun) withoutOwn(unfinished []Failure) []Failure {
+	return slices.DeleteFunc(unfinished, r.isDifference)
 }
 
 func (s *Sessions) describeUnfinished(w *wait) string {
