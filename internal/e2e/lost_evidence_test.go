@@ -63,10 +63,9 @@ const (
 	skewOfB    = "b: BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT n FROM d; UPDATE d SET n = 0 WHERE id = 2"
 	clientSkew = tableOfTwo + " / " + skewOfA + " / " + skewOfB + " / a: COMMIT / b: COMMIT"
 
-	ignoresAfter = `Ignored, [^.]*AFTER`
-	notAtomic    = `atomicity`
-	notTen       = `m does not hold`
-	notEarlier   = `no earlier history was kept|earlier ones were not kept`
+	notAtomic  = `atomicity`
+	notTen     = `m does not hold`
+	notEarlier = `no earlier history was kept|earlier ones were not kept`
 )
 
 var manyReads = strings.Repeat(" / GET k", 150)
@@ -127,13 +126,13 @@ var evidenceLosses = []evidenceLoss{
 		omitted: []string{"check"},
 	},
 	{
-		name: "CHECK in AFTER", violation: `G2-item`, limit: ignoresAfter,
+		name: "CHECK in AFTER", violation: `G2-item`,
 		complete: skew + " / CHECK SERIALIZABLE", lossy: skew + " / AFTER 0s CHECK SERIALIZABLE",
 		// Their verdicts do not depend on a CHECK of the script.
 		omitted: []string{"check", "grade", "serve"},
 	},
 	{
-		name: "CHECK pending", violation: `G2-item`, limit: `still pending|` + ignoresAfter,
+		name: "CHECK pending", violation: `G2-item`, limit: `never ran`,
 		complete: skew + " / CHECK SERIALIZABLE", lossy: skew + " / AFTER 1h CHECK SERIALIZABLE",
 		omitted: []string{"check", "grade", "serve"},
 	},

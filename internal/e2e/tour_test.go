@@ -54,7 +54,8 @@ func TestTourStatements(t *testing.T) {
 		t.Errorf("only %d stops have statements", len(stops))
 	}
 	for _, m := range stops {
-		run(t, repl.Options{}, blocks(page, "kv")[0]+m[1]+"\n").checkFailures(t, nil)
+		// The reader types the statements, so a stop may leave its COMMIT waiting.
+		run(t, repl.Options{Stay: true}, blocks(page, "kv")[0]+m[1]+"\n").checkFailures(t, nil)
 	}
 }
 

@@ -55,7 +55,7 @@ func TestLimits(t *testing.T) {
 // limitsOf runs a script that must pass, and returns each limit with its line.
 func limitsOf(t *testing.T, script string) (limits []string) {
 	stmts, syntaxErrs := lang.ParseFile("t.kv", []byte(script))
-	s, err := session.New(session.Config{})
+	s, err := session.New(session.Config{Tooling: session.ToolingConfig{LeavesViolations: true}})
 	if err != nil || syntaxErrs != nil {
 		t.Fatal(err, syntaxErrs)
 	}

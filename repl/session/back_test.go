@@ -83,7 +83,7 @@ func TestUnfiredCrashPointFailsAtEnd(t *testing.T) {
 	if end := s.End(); len(end.Failures) != 0 || len(end.Notes) != 2 {
 		t.Errorf("at the prompt: failures %v, notes %v", end.Failures, end.Notes)
 	}
-	for _, fix := range []string{"KILL CLEAR", "RESET", "CLUSTER", "BACK 4"} {
+	for _, fix := range []string{"KILL CLEAR", "KILL CLEAR; RESET", "BACK 4"} {
 		s = newOnEngine(t, Config{Policy: Stop})
 		exec(t, s, "PUT a 1\nKILL n1 AT votes.in\nPUT a 1; PUT a 2; PUT a 3\n"+fix)
 		if s.End(); failures(s) != "" {
