@@ -226,6 +226,18 @@ func TestVerify(t *testing.T) {
 	}
 }
 
+func TestVerifyNeedsTheCrashToHappen(t *testing.T) {
+	c := kit.Cluster(t, engine.Options{History: true})
+	x := kit.Begin(t, c, engine.TxnOptions{})
+	kit.Must(t, errors.Join(c.KillAt("n1", "decision.logged", 1), x.Put("alice", "1"), x.Put("bob", "1")))
+	kit.Commit(t, x)
+	if err := c.Verify(engine.CheckOwn); !errors.Is(err, engine.ErrNotChecked) {
+		t.Errorf("got %v, want ErrNotChecked", err)
+	}
+	c.KillClear()
+	kit.Must(t, c.Verify(engine.CheckOwn))
+}
+
 func TestStatusOfAPartialCommitNeedsNoOption(t *testing.T) {
 	c := kit.Cluster(t, engine.Options{Settings: engine.Settings{Protocol: engine.NoProtocol}})
 	x := kit.Begin(t, c, engine.TxnOptions{})

@@ -32,8 +32,8 @@ func (c *Cluster) Kill(name string) error {
 // decision.received before the commit point.
 //
 // A commit may never reach a point. For example, "alice" and "bob" are in one range by default, so
-// their commit has one phase, and reaches none of the points above. A test should therefore check
-// that [Cluster.ArmedCrashPoints] is empty afterwards.
+// their commit has one phase, and reaches none of the points above. [Cluster.Verify] then fails,
+// and [Cluster.ArmedCrashPoints] lists the point.
 //
 // `conclave -e "HELP POINTS"` lists all, with those of one-phase commit, which a transaction on one
 // range uses, and of Raft. KillAt returns ErrNoSuchPoint for any other name. The coordinator is the

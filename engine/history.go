@@ -177,6 +177,7 @@ func (c *Cluster) HasHistory() bool {
 // Verify checks the recorded history at an isolation level. It returns ErrAnomaly, with a
 // description of each anomaly, if there are any. Otherwise it returns ErrInvariant if an invariant
 // of [Cluster.SetInvariant] does not hold, or a commit has violated it since it was set.
+// Otherwise it returns ErrNotChecked if a crash point of [Cluster.KillAt] has not fired.
 //
 // It returns ErrLimit if no history is recorded, so that a test cannot pass for lack of one: set
 // Options.History. Transactions from before [Cluster.SetHistory], and those that
@@ -200,8 +201,15 @@ func (c *Cluster) Verify(level Level) error {
 	if descriptions != nil {
 		return view.Errorf(ErrAnomaly, "%s", strings.Join(descriptions, " "))
 	}
-	defer lock(c).Unlock()
-	return clientsOf(c).History.VerifyInvariants()
+	if err := c.Tooling().VerifyInvariants(); err != nil {
+		return err
+	}
+	if armed := c.ArmedCrashPoints(); len(armed) > 0 {
+		return view.Errorf(ErrNotChecked,
+			"the crash of %s at %s never happened. If that is intended, call KillClear first.",
+			armed[0].Node, armed[0].Point)
+	}
+	return nil
 }
 
 // Check returns the anomalies of the history so far, at most one of each name. It also returns nil

@@ -55,7 +55,7 @@ func Test() *Command {
 		Help: `Runs the given .kv files, and all .kv files under the given folders (default:
 the current folder), each on a fresh cluster. Prints "ok PATH" or
 "FAIL PATH: file:line: CODE: message" for each. The exit code is 1 if any script
-fails, times out or cannot be parsed.`,
+fails, times out or cannot be parsed, or if there is no script.`,
 		Cluster: true,
 		Flags: func(o *repl.Options, f *flag.FlagSet) {
 			f.BoolVar(&o.JSON, "json", false, "print one line of JSON for each script")

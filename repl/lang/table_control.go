@@ -67,8 +67,9 @@ var timeRows = []Row{
 	{Form: "AFTER duration statement", Stmt: After{}, Does: trait.OrdersEvents,
 		Text: "Schedules a statement to run after a virtual delay, in this session or in the one " +
 			"named by its prefix. If that session is waiting then, the statement runs when the wait " +
-			"ends. Its result is printed, but its error does not fail the script and EXPECT does not " +
-			"see it. It is not retried, and is lost when the program exits, but not by KILL and RECOVER of a node. " +
+			"ends. Its result is printed, but EXPECT does not see it. Its error fails the script only if it violates " +
+			"an INVARIANT or is a CHECK: the statement during which it ran then returns that error. A CHECK that " +
+			"never runs fails the script too. It is not retried, and is lost when the program exits, but not by KILL and RECOVER of a node. " +
 			"It still runs after a KILL of its client, and --json gives its result the line of the AFTER. " +
 			"It cannot advance time, replace the cluster or use a file. " +
 			"For a reservation that must expire, use SAGA name TIMEOUT.",
@@ -192,7 +193,9 @@ var checkRows = []Row{
 		Stmt: Invariant{}, Does: trait.Configures | Portable,
 		Text: "Declares the required sum of the values of some keys. It is checked immediately " +
 			"and at every later commit that writes one of them. A violating transaction still commits, " +
-			"and returns the error INVARIANT. If the sum is wrong already, the invariant is set, with that error. " +
+			"and returns the error INVARIANT. If no client receives that error, as with AFTER, a service or an unknown " +
+			"outcome, the running or the next statement returns it. CHECK fails while the sum is wrong. " +
+			"If the sum is wrong already, the invariant is set, with that error. " +
 			"Put white space around the =.",
 		Example: "PUT ann 10; PUT bob 20; INVARIANT money SUM KEYS ann bob = 30"},
 	{Form: "EXPLORE file [CRASHES n] [DROPS n] [DUPS n] [EXPECT]", Stmt: Explore{},

@@ -128,6 +128,7 @@ func (s *Sessions) steer(st lang.Stmt, emit func(*Result)) {
 	s.interrupt.polls = 0
 	_ = s.perform(call, st) // AUTO, STEP and RUN cannot fail
 	s.finishBackground(call)
+	defer s.returnViolationAfterStep()
 	if !s.play.isWatching() {
 		s.deliverResumed(emit)
 		return

@@ -25,6 +25,8 @@ type violations struct {
 	pending []violation
 	// hasInvariant is true once INVARIANT has run on this cluster. Until then, no commit needs a check.
 	hasInvariant bool
+	// playedIn is the session of the latest result, if a dashboard has played its statement event by event.
+	playedIn string
 }
 
 // violation is an error, with the statement during which it was found.
@@ -77,6 +79,10 @@ func (s *Sessions) collectViolations() {
 func (s *Sessions) returnViolation(c *client, r *Result) {
 	s.collectViolations()
 	v := &s.violations
+	v.playedIn = ""
+	if r.Resumed && !s.hasWaited(c, r) {
+		v.playedIn = c.Name
+	}
 	// On a server, time passes by itself, and a violation has nothing to do with the next client's statement.
 	isServer := s.config.reviewSet != nil
 	if len(v.pending) == 0 || isServer || s.config.Tooling.LeavesViolations {
@@ -104,6 +110,20 @@ func (s *Sessions) returnViolation(c *client, r *Result) {
 			v.pending = slices.Delete(v.pending, i, i+1)
 		}
 	}
+}
+
+// returnViolationAfterStep adds a violation to the result of the statement that a dashboard is playing. That
+// result arrives before the background work has run, whereas a statement that runs at once includes the work.
+func (s *Sessions) returnViolationAfterStep() {
+	s.collectViolations()
+	c := s.clients.find(s.violations.playedIn)
+	if len(s.violations.pending) == 0 || c == nil || c.last == nil || c.last.Status != OK {
+		return
+	}
+	amended := *c.last
+	amended.Resumed = false
+	s.returnViolation(c, &amended)
+	s.trackResult(c, &amended, c.lastEntry)
 }
 
 // PendingViolation returns the first violation that no statement has returned yet, or nil.
