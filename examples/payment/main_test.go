@@ -21,7 +21,7 @@ func TestMain(m *testing.M) {
 }
 
 // serve runs the example under `conclave serve`, and returns the output of both.
-func serve(t *testing.T, args ...string) string {
+func serve(t *testing.T, wantCode int, args ...string) string {
 	t.Setenv("RUN_PAYMENT_EXAMPLE", "1")
 	out, err := os.Create(filepath.Join(t.TempDir(), "out"))
 	if err != nil {
@@ -34,7 +34,7 @@ func serve(t *testing.T, args ...string) string {
 		"serve", "--init", "schema.sql", "--fault", "unknown-committed", "--", os.Args[0],
 	}, args...))
 	text, err := os.ReadFile(out.Name())
-	if code != 0 || err != nil {
+	if code != wantCode || err != nil {
 		t.Fatalf("exit code %d, %v:\n%s", code, err, text)
 	}
 	_, afterURL, _ := strings.Cut(string(text), "\n")
@@ -42,7 +42,7 @@ func serve(t *testing.T, args ...string) string {
 }
 
 func TestRetryChargesTwice(t *testing.T) {
-	got := serve(t)
+	got := serve(t, 1)
 	if !strings.Contains(got, "the balance is 40.00") || !strings.Contains(got, "possible duplicate") {
 		t.Errorf("want a second charge and a warning, got:\n%s", got)
 	}
@@ -53,7 +53,7 @@ func TestRetryChargesTwice(t *testing.T) {
 }
 
 func TestIdempotencyKeyChargesOnce(t *testing.T) {
-	got := serve(t, "-idempotent")
+	got := serve(t, 0, "-idempotent")
 	if !strings.Contains(got, "the balance is 70.00") || !strings.Contains(got, "1 fault") ||
 		strings.Contains(got, "possible duplicate") {
 		t.Errorf("want one charge despite the fault, and no warning, got:\n%s", got)

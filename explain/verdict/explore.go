@@ -54,23 +54,6 @@ func (l AlwaysFails) Message() string {
 	return fmt.Sprintf("%v fails in %s, %s %v", l.Statement, orders, with, l.Error)
 }
 
-// UnreachedCrashPoint means that a KILL ... AT of the script has fired in no order.
-type UnreachedCrashPoint struct {
-	notChecked
-	Node, Point string
-	// IsRepeated is true if the script needs the point to be reached more than once.
-	IsRepeated bool
-}
-
-// Message implements Limit.
-func (l UnreachedCrashPoint) Message() string {
-	if l.IsRepeated {
-		return fmt.Sprintf("a crash of %s at %s does not happen in any order: it never reaches that point "+
-			"often enough", l.Node, l.Point)
-	}
-	return fmt.Sprintf("%s does not crash at %s in any order: it never reaches that point", l.Node, l.Point)
-}
-
 // InTerminalState is a limit of the check of a terminal state.
 type InTerminalState struct{ Limit }
 

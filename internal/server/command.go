@@ -3,6 +3,7 @@ package server
 import (
 	"errors"
 	"flag"
+	"strconv"
 	"strings"
 
 	"conclave/internal/server/database"
@@ -22,8 +23,8 @@ func Command() *command.Command {
 		Help: `Serves a cluster over the PostgreSQL protocol, or with --upstream relays to
 your own server, and prints its URL. With a PROGRAM, it picks a free port, runs
 the program with DATABASE_URL and the PG* variables set, and exits with the
-program's exit code. At the end it reports possible duplicates, and faults that
-never fired. To test an application's retry code:
+program's exit code, or with 1 if it reports a possible duplicate or a fault
+that never fired (unless --strict=false). To test an application's retry code:
   conclave serve --upstream postgres://localhost/shop_test \
       --fault 'disconnect-committed 10%' -- pytest
 A FAULT is a kind, then ONCE (the default), EVERY n or n%, and then optionally
@@ -58,7 +59,11 @@ func defineFlags(opts *Options, f *flag.FlagSet) {
 		return nil
 	})
 	f.Func("setup", "run a shell `COMMAND` before arming faults; repeatable", flagvalue.List(&opts.Setup))
-	f.BoolVar(&opts.Strict, "strict", false, "exit with 1 on a possible duplicate or unfired fault")
+	f.BoolFunc("strict", "exit with 1 on a possible duplicate or unfired fault", func(v string) error {
+		isStrict, err := strconv.ParseBool(v)
+		opts.Strict = &isStrict
+		return err
+	})
 	f.Func("init", "run a .sql or .kv `FILE` first; repeatable", flagvalue.List(&opts.Init))
 	f.Func("fault", "arm a `FAULT`, such as 'conflict 10%'; repeatable", func(v string) error {
 		parsed, err := fault.Parse(v)

@@ -53,18 +53,15 @@ import (
 // DefaultAddress is where the server listens unless it runs a command.
 const DefaultAddress = "127.0.0.1:5433"
 
-// The exit codes of the server itself.
-const (
-	exitFailed = 1 // --check found an anomaly, or --strict a duplicate or an unfired fault, or the disk failed
-	exitUsage  = 2 // the server or its dashboard could not start
-)
+// exitUsage is the exit code of a server or a dashboard that could not start.
+const exitUsage = 2
 
 // Options holds the command line of `conclave serve`.
 type Options struct {
 	Listen          string   // HOST:PORT or a port; "" for the default
 	Upstream        *string  // the URL of the server to relay to; nil for the embedded cluster
 	Setup           []string // shell commands to run before faults are armed
-	Strict          bool     // a possible duplicate or a fault that never fired is a failure
+	Strict          *bool    // the value of --strict, or nil; see isStrict
 	Init            []string // .sql and .kv files to run before serving
 	Faults          []fault.Fault
 	Check           database.Level // "" if the history is not checked at exit
@@ -75,6 +72,21 @@ type Options struct {
 	TLSCert, TLSKey string
 	Command         []string // the program to run against the server, with its arguments
 }
+
+// isStrict reports whether a possible duplicate or a fault that never fired is a failure. That is the default
+// with a program.
+func (opts *Options) isStrict() bool {
+	if opts.Strict == nil {
+		return len(opts.Command) > 0
+	}
+	return *opts.Strict
+}
+
+// strictNote ends the report of a run that fails because it is strict.
+const strictNote = `
+A possible duplicate, or a fault that never fired, fails the run. To allow
+them, as for requests that only look alike, pass --strict=false.
+`
 
 // Run serves until the command (the program after --) ends, the dashboard is closed or a signal
 // arrives. It returns the exit code.
@@ -114,14 +126,14 @@ func Run(o *repl.Options, opts Options) int {
 	signals.release()
 	signals.report(o.Stderr, len(opts.Command) > 0, code)
 	checked := announceSlowCheck(o.Stderr, opts)
-	report, failed := in.stop()
+	report, outcome := in.stop()
 	checked()
-	fmt.Fprint(o.Stderr, "conclave: "+report)
-	failsStrict := opts.Strict && in.faults.Report().Warnings != ""
-	if code == 0 && (failed || failsStrict) {
-		return exitFailed
+	if opts.isStrict() && in.faults.Report().Warnings != "" {
+		report += strictNote
+		outcome = verdict.Fail
 	}
-	return code
+	fmt.Fprint(o.Stderr, "conclave: "+report)
+	return cmp.Or(code, outcome.ExitCode())
 }
 
 func printError(o *repl.Options, err error) {
@@ -187,19 +199,19 @@ func start(o *repl.Options, opts Options) (in *instance, err error) {
 	return in, nil
 }
 
-func (in *instance) stop() (report string, failed bool) {
+func (in *instance) stop() (report string, outcome verdict.Verdict) {
 	in.listener.Close()
 	return in.close()
 }
 
 // close ends all connections, and returns the report.
-func (in *instance) close() (report string, failed bool) {
+func (in *instance) close() (report string, outcome verdict.Verdict) {
 	in.server.Close()
 	if in.db != nil {
 		return in.db.Close()
 	}
 	r := in.faults.Report()
-	return r.Totals + r.Warnings, false
+	return r.Totals + r.Warnings, verdict.Pass
 }
 
 // listenAddress resolves the value of --listen.

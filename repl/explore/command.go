@@ -46,8 +46,9 @@ WAITING and of inspection statements are never checked.
 
 Keep the script small: two clients with a few statements each. At a limit, or at
 Ctrl-C, there is no verdict. The report is the same on any number of cores.`,
-		Tail: "The exit code is 1 if an invariant or an expectation was violated, or an example\n" +
-			"could not be written, 2 if there is no verdict, and 130 if interrupted.",
+		Tail: "The exit code is 1 if an invariant or an expectation was violated, a KILL\n" +
+			"never fires or an example could not be written. It is 2 if there is no verdict,\n" +
+			"and 130 if interrupted.",
 		Cluster: true,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) {
 			f.IntVar(&e.options.Crashes, "crashes", 0, "with up to `N` crashes")
@@ -144,7 +145,7 @@ func (e *exploreCommand) output(o *repl.Options, r *Report) int {
 	}
 	code := o.Print(r.Text() + paragraph)
 	switch {
-	case r.Wrong != "" || !isComplete:
+	case r.Wrong != "" || r.Unfired != "" || !isComplete:
 		return max(code, 1)
 	case r.stopped:
 		return 130
@@ -219,6 +220,7 @@ func Statement(
 		return e
 	}
 	e.Text, e.Wrong = r.Text(), r.Wrong
+	e.Unfired = r.Unfired
 	limits := r.allLimits()
 	if verdict.Judge(r.Wrong != "", limits) == verdict.None {
 		e.NoVerdict = verdict.Explain(limits)

@@ -63,6 +63,10 @@ func (w *worker) checkTerminal(i int32) *terminalResult {
 	if w.onTerminal != nil {
 		w.onTerminal(run, terminal{state: i, blocked: res.blocked})
 	}
+	if violated := verdict.ViolatedInvariants(run.cluster); violated != nil {
+		res.violation = violated[0].Message()
+		return res
+	}
 	healthy := len(run.cluster.LiveNodes()) == len(run.cluster.NodeNames()) &&
 		!w.program.hasOwnFaults()
 	if !res.blocked || !healthy {

@@ -22,7 +22,7 @@ func (s *search) verdictLimits() []verdict.Limit {
 	for i := range s.program.threads {
 		limits = append(limits, s.failureLimits(i)...)
 	}
-	limits = append(limits, s.unfinished.limits(!s.full && !s.stopped)...)
+	limits = append(limits, s.unfinished.limits()...)
 	for _, limit := range s.terminalLimits {
 		limits = append(limits, verdict.InTerminalState{Limit: limit})
 	}

@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"conclave/explain/verdict"
 )
 
 const (
@@ -60,18 +58,12 @@ func TestVerdictStatesItsLimit(t *testing.T) {
 		{"MSET bob 1 zoe 1\na: GET bob", Options{}, ""},
 		{mainPair + "; COMMIT", Options{Crashes: 1}, ""},
 
-		{"MSET bob 5 zoe 5\nINVARIANT m SUM KEYS bob zoe = 10\na: " + mainPair +
-			"; KILL n1 AT decision.logged; COMMIT => ERROR OUTCOME_UNKNOWN\na: RECOVER n1", Options{}, "m does not hold"},
-
 		{"SET dialect postgres\nCREATE TABLE t (id INT PRIMARY KEY, p INT); INSERT INTO t VALUES (1, 1), (2, 9);\n" +
 			"a: DELETE FROM t WHERE p + 0 * random() < 5;\nb: BEGIN; UPDATE t SET p = p + 1; COMMIT;\nCHECK SERIALIZABLE",
 			Options{}, "changes the result of DELETE FROM t WHERE"},
 
 		{"PUT \"St. Mary\" x\na: INCR \"St. Mary\"", Options{}, "with NOT_INTEGER: St. Mary is not"},
 
-		{"KILL n2 AT decision.logged\n" + pairOnN1, Options{Crashes: 1}, "n2 does not crash at decision.logged"},
-		{pairOnN1 + "\nb: GET zoe; KILL LEADER zoe AT votes.in", Options{}, "n3 does not crash at votes.in"},
-		{"KILL n1 AT decision.logged 2\n" + pairOnN1, Options{}, "often enough"},
 		{"KILL n2 AT decision.logged\n" + pairOnN1 + "\nb: GET zoe", Options{States: 12}, ""},
 		{pairOnN1 + "\nb: KILL n1 AT decision.logged", Options{}, ""}, // it fires in some orders
 
@@ -95,13 +87,13 @@ func TestVerdictStatesItsLimit(t *testing.T) {
 
 // A crash point is unreached only if it is still armed in each terminal state that has armed one.
 func TestCrashPointThatFiresOnceIsReached(t *testing.T) {
-	n1, n2 := verdict.UnreachedCrashPoint{Node: "n1"}, verdict.UnreachedCrashPoint{Node: "n2"}
+	n1, n2 := armedPoint{node: "n1"}, armedPoint{node: "n2"}
 	var all unfinished
 	all.merge(unfinished{})
-	all.merge(unfinished{hasArmed: true, armed: []verdict.UnreachedCrashPoint{n1, n2}})
-	all.merge(unfinished{hasArmed: true, armed: []verdict.UnreachedCrashPoint{n2}})
+	all.merge(unfinished{hasArmed: true, armed: []armedPoint{n1, n2}})
+	all.merge(unfinished{hasArmed: true, armed: []armedPoint{n2}})
 	all.merge(unfinished{})
-	if limits := all.limits(true); !slices.Equal(limits, []verdict.Limit{n2}) {
-		t.Errorf("got %v, want only n2", limits)
+	if !slices.Equal(all.armed, []armedPoint{n2}) {
+		t.Errorf("got %v, want only n2", all.armed)
 	}
 }

@@ -24,6 +24,8 @@ type Report struct {
 	Wrong  string
 	Length int
 	Script string
+	// Unfired describes a KILL ... AT of the script that fires in no order, or is "". It fails the search.
+	Unfired string
 
 	covered    Progress
 	stopped    bool
@@ -59,6 +61,9 @@ func (s *search) report() *Report {
 		r.Why = "it was interrupted"
 	case s.violation != "":
 		r.Why = "it stopped at the first violation"
+	}
+	if r.Whole {
+		r.Unfired = s.unfinished.unfired()
 	}
 	r.expect, r.answers, r.outcomes = s.expect, s.answers, s.outcomes
 	r.answers.sort()
@@ -279,6 +284,8 @@ func (r *Report) writeVerdict(b *strings.Builder, line func(string, ...any)) {
 		for _, l := range strings.Split(strings.TrimSpace(r.Script), "\n") {
 			b.WriteString("  " + l + "\n")
 		}
+	case r.Unfired != "":
+		line("FAILED: %s. Move or remove that KILL.", r.Unfired)
 	case r.Whole && verdict.Judge(false, r.verdictLimits) == verdict.None:
 		line("No verdict: every order was tried, but not every order could be checked.")
 	case r.Whole:

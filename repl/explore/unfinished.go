@@ -2,6 +2,7 @@ package explore
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"conclave/explain/verdict"
@@ -9,14 +10,30 @@ import (
 )
 
 // This file finds what a script starts and never finishes: a crash point that fires in no order, and a
-// transaction without its COMMIT. The search then passes without having seen the crash, or the commit.
+// transaction without its COMMIT. The search has then not seen the crash, which is a failure, or the commit,
+// which is a limit.
+
+// armedPoint is a KILL ... AT of the script that has not fired.
+type armedPoint struct {
+	node, point string
+	// isRepeated is true if the script needs the point to be reached more than once.
+	isRepeated bool
+}
+
+func (p armedPoint) String() string {
+	if p.isRepeated {
+		return fmt.Sprintf("a crash of %s at %s does not happen in any order: it never reaches that point "+
+			"often enough", p.node, p.point)
+	}
+	return fmt.Sprintf("%s does not crash at %s in any order: it never reaches that point", p.node, p.point)
+}
 
 // unfinished is what the script has left unfinished in a terminal state, or in all of those so far.
 type unfinished struct {
 	// hasArmed is true if a KILL ... AT has run. Only then does armed say anything.
 	hasArmed bool
 	// armed has the crash points that have not fired. Of several states, it has those that fired in none.
-	armed []verdict.UnreachedCrashPoint
+	armed []armedPoint
 	// txns has the transactions that the script does not end. Of several states, it has those of any.
 	txns []verdict.UnendedTxn
 }
@@ -27,7 +44,7 @@ func (u *unfinished) merge(state unfinished) {
 		u.hasArmed = state.hasArmed
 		u.armed = state.armed
 	} else if state.hasArmed {
-		u.armed = slices.DeleteFunc(u.armed, func(p verdict.UnreachedCrashPoint) bool {
+		u.armed = slices.DeleteFunc(u.armed, func(p armedPoint) bool {
 			return !slices.Contains(state.armed, p)
 		})
 	}
@@ -38,14 +55,16 @@ func (u *unfinished) merge(state unfinished) {
 	}
 }
 
-// limits returns the limits of a search. A search that is not exhaustive may have missed the order in which
-// a crash point fires.
-func (u *unfinished) limits(isExhaustive bool) (limits []verdict.Limit) {
-	if isExhaustive {
-		for _, p := range u.armed {
-			limits = append(limits, p)
-		}
+// unfired describes a crash point that has fired in no order, or returns "". It needs an exhaustive search.
+func (u *unfinished) unfired() string {
+	if len(u.armed) == 0 {
+		return ""
 	}
+	return u.armed[0].String()
+}
+
+// limits returns the limits of a search.
+func (u *unfinished) limits() (limits []verdict.Limit) {
 	slices.SortStableFunc(u.txns, func(a, b verdict.UnendedTxn) int { return cmp.Compare(a.Session, b.Session) })
 	for _, txn := range u.txns {
 		limits = append(limits, txn)
@@ -58,8 +77,8 @@ func (run *runner) unfinished() (u unfinished) {
 	kills := run.killsAtPoints()
 	u.hasArmed = len(kills) > 0
 	for _, view := range run.cluster.ArmedCrashPoints() {
-		p := verdict.UnreachedCrashPoint{Node: view.Node, Point: view.Point}
-		p.IsRepeated = timesNeeded(kills, view.Node, view.Point) > 1
+		p := armedPoint{node: view.Node, point: view.Point}
+		p.isRepeated = timesNeeded(kills, view.Node, view.Point) > 1
 		if !slices.Contains(u.armed, p) {
 			u.armed = append(u.armed, p)
 		}

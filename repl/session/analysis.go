@@ -26,6 +26,8 @@ type Explored struct {
 	Errors []error // why the script cannot be explored
 	Text   string
 	Wrong  string // the violation found, or ""
+	// Unfired describes a KILL ... AT of the script that fires in no order, or is "".
+	Unfired string
 	// NoVerdict says what a search without a violation has missed. It is "" if there is a verdict.
 	NoVerdict string
 }
@@ -59,6 +61,9 @@ func (an analyzer) explore(call *stmt.Call, st lang.Explore) *Error {
 	an.warnOfUnused(call, Script{name, stmts}, nil)
 	if found.Wrong != "" {
 		return errs.New(errcode.Anomaly, "%s.", found.Wrong)
+	}
+	if found.Unfired != "" {
+		return errs.New(errcode.Expectation, "%s.", found.Unfired)
 	}
 	if found.NoVerdict != "" {
 		return errs.New(errcode.NotChecked, "%s.", found.NoVerdict)

@@ -300,7 +300,7 @@ func (db *DB) buildSpare() {
 
 // Close wakes all waiting connections with an error, closes the data folder, and returns the final
 // report. failed is set if the report has an anomaly, or the folder could not be closed.
-func (db *DB) Close() (report string, failed bool) {
+func (db *DB) Close() (report string, outcome verdict.Verdict) {
 	db.lock()
 	defer db.mu.Unlock()
 	db.sequences.giveBackAll()
@@ -317,9 +317,12 @@ func (db *DB) Close() (report string, failed bool) {
 		report += notice + "\n"
 	}
 	if err := db.console.Close(); err != nil {
-		return report + db.disk.closingLine(err), true
+		return report + db.disk.closingLine(err), verdict.Fail
 	}
-	return report, len(db.findings.anomalies) > 0
+	if !db.config.Check {
+		return report, verdict.Pass
+	}
+	return report, db.findings.verdict()
 }
 
 func errShutdown() *sqlerr.Error {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/explain/verdict"
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
 	"conclave/repl/session"
@@ -83,7 +84,8 @@ func (db *testDB) close() (report string, failed bool) {
 		return "", false
 	}
 	db.isClosed = true
-	return db.Close()
+	report, outcome := db.Close()
+	return report, outcome == verdict.Fail
 }
 
 // client is a connection. Its function work(ms) holds the database's mutex for that long.

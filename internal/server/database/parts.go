@@ -26,6 +26,8 @@ type partChecker struct {
 	// names has the names of the anomalies in found. As in one check, each name is reported once.
 	names    []string
 	spanning spanningTxns
+	// hasViolatedInvariant means that found has the first violation of an invariant.
+	hasViolatedInvariant bool
 }
 
 // newPartChecker returns the checker of the current cluster, or nil without Config.Check.
@@ -52,6 +54,7 @@ func (p *partChecker) maybeCut() {
 func (p *partChecker) cut() {
 	db, cluster := p.db, p.db.cluster()
 	db.resolveOutcomes()
+	p.checkInvariants()
 	before := db.historySize()
 	limits := verdict.LimitsOf(cluster)
 	search, spanning := cluster.Tooling().CutHistory(levels[db.config.Level])
@@ -71,6 +74,7 @@ func (p *partChecker) cut() {
 // finish checks the last part, and returns the findings of all parts.
 func (p *partChecker) finish() findings {
 	p.addAnomalies(p.db.cluster().Tooling().Search(levels[p.db.config.Level]))
+	p.checkInvariants()
 	p.found.add(p.db.historySize())
 	p.found.addLimits(p.spanning.limits(p.db)...)
 	p.found.addLimits(p.db.limitsOfState()...)
@@ -84,5 +88,16 @@ func (p *partChecker) addAnomalies(search engine.AnomalySearch) {
 			p.names = append(p.names, a.Name)
 			p.found.anomalies = append(p.found.anomalies, p.db.newDescriber().describeAnomaly(a))
 		}
+	}
+}
+
+// checkInvariants adds the first violation of an invariant. A cut forgets the violations that have been repaired.
+func (p *partChecker) checkInvariants() {
+	if p.hasViolatedInvariant {
+		return
+	}
+	if paragraph := p.db.describeInvariants(); paragraph != "" {
+		p.hasViolatedInvariant = true
+		p.found.anomalies = append(p.found.anomalies, paragraph)
 	}
 }

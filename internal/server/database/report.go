@@ -66,13 +66,18 @@ func (f *findings) addLimits(limits ...verdict.Limit) {
 	}
 }
 
+func (f *findings) verdict() verdict.Verdict { return verdict.Judge(len(f.anomalies) > 0, f.limits) }
+
 // text returns the report. checked says whether anomalies were looked for.
 func (f *findings) text(level Level, checked bool) string {
 	var b strings.Builder
 	if checked {
 		outcome, span := "no anomaly", phrase.Count(f.checked, "transaction")
-		if len(f.anomalies) > 0 {
+		switch f.verdict() {
+		case verdict.Fail:
 			outcome = "FAILED"
+		case verdict.None:
+			outcome = "NO VERDICT"
 		}
 		if f.partial {
 			span = "the last " + span + "; earlier ones were not kept"
@@ -130,7 +135,15 @@ func (db *DB) limitsOfState() (limits []verdict.Limit) {
 			limits = append(limits, limit)
 		}
 	}
-	return append(limits, verdict.ViolatedInvariants(db.cluster())...)
+	return limits
+}
+
+// describeInvariants returns a paragraph if a commit has violated an invariant, or else "".
+func (db *DB) describeInvariants() string {
+	if err := db.cluster().Tooling().VerifyInvariants(); err != nil {
+		return "violated invariant: " + kvtext.Escape(err.Error()) + "\n"
+	}
+	return ""
 }
 
 func (db *DB) newDescriber() *describer {
@@ -150,6 +163,9 @@ func (db *DB) runCheck(level Level, client Client) (string, *sqlerr.Error) {
 	found := db.historySize()
 	found.add(db.missingStart())
 	found.addLimits(db.limitsOfState()...)
+	if paragraph := db.describeInvariants(); paragraph != "" {
+		found.anomalies = append(found.anomalies, paragraph)
+	}
 	describer := db.newDescriber()
 	search, err := db.checkCopy(level, client)
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 
 	wire "github.com/jackc/pgx/v5/pgproto3"
 
+	"conclave/explain/verdict"
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
 	"conclave/repl/session"
@@ -137,7 +138,7 @@ func TestFailingInit(t *testing.T) {
 		t.Fatal(err)
 	}
 	serveDB(t, db, Config{}).connect().script("PUT k v; CONCLAVE RESET => XX000\nGET k => v")
-	if report, failed := db.Close(); failed || strings.Contains(report, "check") {
+	if report, outcome := db.Close(); outcome != verdict.Pass || strings.Contains(report, "check") {
 		t.Errorf("without Check, the report is %q", report)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"conclave/engine/view"
+	"conclave/explain/verdict"
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
 	"conclave/repl/session"
@@ -32,7 +33,7 @@ func serveDir(t *testing.T, dir string) (s *testServer, stop func()) {
 	return &testServer{t: t, db: db, port: l.Addr().(*net.TCPAddr).Port}, func() {
 		l.Close()
 		server.Close()
-		if report, failed := db.Close(); failed {
+		if report, outcome := db.Close(); outcome == verdict.Fail {
 			t.Error(report)
 		}
 	}

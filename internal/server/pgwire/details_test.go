@@ -10,6 +10,7 @@ import (
 
 	wire "github.com/jackc/pgx/v5/pgproto3"
 
+	"conclave/explain/verdict"
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
 	"conclave/repl/session"
@@ -151,7 +152,8 @@ func TestTotalsOfTheReport(t *testing.T) {
 		FAULT conflict; COMMIT => COMMIT
 		` + charge + ` => 40001
 		BEGIN; ` + charge + "; CONCLAVE RESET; COMMIT => 40001")
-	report, failed := s.db.Close()
+	report, outcome := s.db.Close()
+	failed := outcome == verdict.Fail
 	if wantParts(t, report, "2 commits, 2 aborts, 1 fault\n", "no anomaly"); failed {
 		t.Error("the report has failed")
 	}

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"conclave/explain/verdict"
 )
 
 const charge = "UPDATE accounts SET balance = balance - 1 WHERE id = 1"
@@ -100,7 +102,8 @@ func TestLostUpdateReport(t *testing.T) {
 	a.script(`CHECK => ~lost update
 		CHECK READ COMMITTED => ~no anomaly
 		CONCLAVE RESET; CHECK => ~no anomaly`)
-	report, failed := s.db.Close()
+	report, outcome := s.db.Close()
+	failed := outcome == verdict.Fail
 	for _, want := range []string{
 		"allowed at READ COMMITTED", "read the row with FOR UPDATE",
 		"lost update", "row (id)=(42) of accounts", "(web_shop, READ COMMITTED)",
@@ -151,7 +154,7 @@ func TestPossibleDuplicates(t *testing.T) {
 		s := startServer(t, Config{})
 		s.connect().run("FAULT " + test.fault + "; " + test.first)
 		s.connect().run(test.second)
-		if report, failed := s.db.Close(); failed ||
+		if report, outcome := s.db.Close(); outcome == verdict.Fail ||
 			strings.Contains(report, "possible duplicate") != test.warns {
 			t.Errorf("%+v:\n%s", test, report)
 		}

@@ -119,8 +119,9 @@ func runServer(ctx context.Context, opts options) (code int, err error) {
 		}
 	}
 	var stderr bytes.Buffer
+	// The driver checks its own invariants, and a short run may see no fault.
 	server, err := start(ctx, &stderr, opts.conclave, append([]string{
-		"serve", "--fault", "unknown-committed 10%", "--", self, "--role", "driver",
+		"serve", "--strict=false", "--fault", "unknown-committed 10%", "--", self, "--role", "driver",
 	}, os.Args[1:]...)...)
 	if err != nil {
 		return 0, err
