@@ -88,7 +88,7 @@ func TestRun(t *testing.T) {
 			"(?s)SET history has no effect.*NO VERDICT in 0 transactions"},
 		{Options{Command: succeed, Check: "own", Init: []string{file("repaired.kv",
 			"INVARIANT m SUM KEYS a = 0; AFTER 1s PUT a 1; AFTER 2s PUT a 0; ADVANCE 3s => OK | ERROR INVARIANT")}}, 1, "",
-			"(?s)FAILED.*violated invariant: m does not hold"},
+			"(?s)FAILED.*invariant violated: m does not hold"},
 		{Options{Command: succeed, Init: []string{file("level.kv", "SET mode locking")}}, 0, "",
 			"SET mode in --init does not apply"},
 		{Options{Command: succeed, Init: []string{file("level.sql", "SET default_transaction_isolation = serializable")}},

@@ -46,9 +46,8 @@ WAITING and of inspection statements are never checked.
 
 Keep the script small: two clients with a few statements each. At a limit, or at
 Ctrl-C, there is no verdict. The report is the same on any number of cores.`,
-		Tail: "The exit code is 1 if an invariant or an expectation was violated, a KILL\n" +
-			"never fires or an example could not be written. It is 2 if there is no verdict,\n" +
-			"and 130 if interrupted.",
+		Tail: "The exit code is 1 for a violation, a crash point that never fires or an example\n" +
+			"that could not be written, 2 if there is no verdict, and 130 if interrupted.",
 		Cluster: true,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) {
 			f.IntVar(&e.options.Crashes, "crashes", 0, "with up to `N` crashes")

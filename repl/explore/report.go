@@ -285,7 +285,7 @@ func (r *Report) writeVerdict(b *strings.Builder, line func(string, ...any)) {
 			b.WriteString("  " + l + "\n")
 		}
 	case r.Unfired != "":
-		line("FAILED: %s. Move or remove that KILL.", r.Unfired)
+		line("FAILED: %s. Move or remove that crash point.", r.Unfired)
 	case r.Whole && verdict.Judge(false, r.verdictLimits) == verdict.None:
 		line("No verdict: every order was tried, but not every order could be checked.")
 	case r.Whole:

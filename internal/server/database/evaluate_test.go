@@ -218,7 +218,7 @@ func TestServerNamesUnevaluatedStatement(t *testing.T) {
 		a.script("UPDATE t SET n = 9 => UPDATE\nBEGIN; " + statement)
 		b.script("UPDATE t SET n = 8 WHERE k = 2 => UPDATE 1")
 		a.script("SELECT n FROM t WHERE k = 2; COMMIT => COMMIT\nCHECK SERIALIZABLE => " + want)
-		if report, _ := db.close(); !strings.Contains(report, want) || !strings.Contains(report, "no anomaly") {
+		if report, _ := db.close(); !strings.Contains(report, want) || !strings.Contains(report, "NO VERDICT") {
 			t.Error(report)
 		}
 	})

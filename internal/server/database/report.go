@@ -141,7 +141,7 @@ func (db *DB) limitsOfState() (limits []verdict.Limit) {
 // describeInvariants returns a paragraph if a commit has violated an invariant, or else "".
 func (db *DB) describeInvariants() string {
 	if err := db.cluster().Tooling().VerifyInvariants(); err != nil {
-		return "violated invariant: " + kvtext.Escape(err.Error()) + "\n"
+		return kvtext.Escape(err.Error()) + "\n"
 	}
 	return ""
 }
