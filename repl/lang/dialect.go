@@ -53,8 +53,9 @@ func init() { // avoids an initialization cycle through the read functions
 		{spellings: "XA START|XA END|XA", replacement: "BEGIN, PREPARE",
 			advice: "a transaction is named when it is prepared: " +
 				"BEGIN, its statements, then XA PREPARE 'name' and XA COMMIT 'name'"},
-		{spellings: "SET SESSION TRANSACTION|SET GLOBAL TRANSACTION|" +
-			"SET SESSION CHARACTERISTICS AS TRANSACTION", replacement: "SET"},
+		{spellings: "SET GLOBAL TRANSACTION", replacement: "SET"},
+		{spellings: "SET SESSION TRANSACTION|SET SESSION CHARACTERISTICS AS TRANSACTION",
+			replacement: "the default isolation level of one session", read: readSessionIsolation},
 		{spellings: "SET LOCAL", where: beforeMore, read: rejectLocal,
 			replacement: "SET for one transaction, except for the settings of the cluster"},
 		{spellings: "SET AUTOCOMMIT", replacement: "BEGIN",

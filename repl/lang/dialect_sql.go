@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"conclave/sql/parse"
 	"conclave/sql/sqlerr"
 )
 
@@ -31,6 +32,27 @@ func (s SetTransaction) write(w *writer) {
 	w.emitIf(s.Isolation != "", kw("ISOLATION LEVEL"), kw(upper(string(s.Isolation))))
 	w.emitIf(s.ReadOnly, kw("READ ONLY"))
 	w.emitIf(s == SetTransaction{}, kw("READ WRITE"))
+}
+
+// readSessionIsolation reads what follows SET SESSION CHARACTERISTICS AS TRANSACTION, or MySQL's SET
+// SESSION TRANSACTION. It returns the SQL statement that sets the level of one session.
+func readSessionIsolation(c *cursor) Stmt {
+	at := c.peek().pos
+	c.row = RowOf(SetTransaction{})
+	c.normalizeOptions()
+	modes := SetTransaction{}.read(c).(SetTransaction)
+	if c.err == nil && (modes.Isolation == "" || modes.ReadOnly) {
+		c.failf(at, "a session's default can only be an isolation level: give other options to BEGIN")
+	}
+	if c.err != nil {
+		return nil
+	}
+	level := strings.ReplaceAll(string(modes.Isolation), "-", " ")
+	if modes.Isolation == Snapshot {
+		level = "repeatable read"
+	}
+	tree, _ := parse.Parse("SET default_transaction_isolation TO '"+level+"'", parse.Pos(at))
+	return SQLStatement(tree)
 }
 
 // splitToken splits a bare word at sep. Any other token is returned unchanged.
@@ -98,9 +120,6 @@ func stripAssignment(toks []token) []token {
 // settingNamed looks up a setting, accepting _ for - in its name.
 func settingNamed(name string) (Setting, bool) {
 	name = strings.ReplaceAll(name, "_", "-")
-	if fold(name, "default-transaction-isolation") {
-		name = "isolation"
-	}
 	for _, s := range settings {
 		if fold(s.Name, name) {
 			return s, true

@@ -12,7 +12,7 @@ start transaction isolation level repeatable read, read write = BEGIN ISOLATION 
 BEGIN TRANSACTION READ ONLY,ISOLATION LEVEL READ UNCOMMITTED = BEGIN READ ONLY ISOLATION READ COMMITTED
 set transaction isolation level repeatable read = SET TRANSACTION ISOLATION LEVEL SNAPSHOT
 set transaction read write = SET TRANSACTION READ WRITE
-set session transaction isolation level read committed = SET isolation read committed
+set session transaction isolation level read committed = SET default_transaction_isolation TO 'read committed'
 end = COMMIT
 rollback work to savepoint s = ROLLBACK TO SAVEPOINT s
 prepare transaction 'a b' = PREPARE "a b"
@@ -23,7 +23,7 @@ SET lock_timeout='1 min' = SET lock-timeout 1m
 SET SESSION lock_timeout TO 500 = SET lock-timeout 500ms
 SET lock_timeout TO DEFAULT = SET lock-timeout 0s
 SET one_phase=false = SET one-phase off
-SET default_transaction_isolation = 'repeatable read' = SET isolation snapshot
+SET GLOBAL TRANSACTION ISOLATION LEVEL REPEATABLE READ = SET isolation snapshot
 SHOW lock_timeout = SHOW lock-timeout
 show locks n1 = LOCKS n1
 show trace = SHOW trace

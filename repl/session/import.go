@@ -51,7 +51,7 @@ func (s *Sessions) importPairs(call *callState, st lang.Import, table *sheet.Tab
 	}
 	sqlTxn := &call.client.conn.Txn
 	if call.client.Txn == nil {
-		sqlTxn = &catalog.Txn{Own: true, Options: s.settings.TxnOptions()}
+		sqlTxn = &catalog.Txn{Own: true, Options: call.client.txnOptions(s)}
 		sqlTxn.Options.Pessimistic, sqlTxn.Options.Locking = false, false
 	}
 	call.Result.Imported = table

@@ -32,7 +32,7 @@ func handleExists(s *Sessions, call *callState, st lang.Exists) *Error {
 // readKeys runs MGET or EXISTS.
 func readKeys(s *Sessions, call *callState, st lang.Stmt) *Error {
 	b := &batch{ops: OpsOf(st)}
-	o := s.settings.TxnOptions()
+	o := call.client.txnOptions(s)
 	o.ReadOnly = true
 	if o.Isolation == engine.ReadCommitted {
 		o.Isolation = engine.Snapshot // all keys are read from one snapshot
@@ -53,7 +53,7 @@ func handleMSet(s *Sessions, call *callState, st lang.MSet) *Error {
 		b.ops = append(append([]engine.Op{point(engine.OpSavepoint)}, b.ops...), point(engine.OpRelease))
 		b.onError = []engine.Op{point(engine.OpRollbackTo), point(engine.OpRelease)}
 	}
-	return b.run(s, call, s.settings.TxnOptions())
+	return b.run(s, call, call.client.txnOptions(s))
 }
 
 // run runs the batch in the open transaction, or in an autocommit transaction with options o.

@@ -44,7 +44,7 @@ func trackAbort(s *Sessions, c *client, ticket Ticket, isAutocommit bool, err *E
 	case err.Code == errcode.OutcomeUnknown: // it may have committed
 		c.conn.Aborted = conn.AbortedTxn{}
 	case isAutocommit && (err.Code == errcode.Conflict || err.Code == errcode.Deadlock):
-		o := s.settings.TxnOptions()
+		o := c.txnOptions(s)
 		if ch, is := ticket.(*chain); is {
 			o = ch.sqlTxn.Options
 		}

@@ -96,7 +96,7 @@ func (q *query) run(s *Sessions, call *callState) *Error {
 	q.Simulated = s.cluster
 	q.Poller, q.Catalog, q.Now, q.Plans = q, s.catalog, s.sqlNow(), s.plans
 	if c.Txn == nil {
-		q.useAutocommit(s.settings.TxnOptions())
+		q.useAutocommit(c.txnOptions(s))
 	}
 	if s.cluster != nil {
 		open, _ := c.Txn.(clusterTxn)

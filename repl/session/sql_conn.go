@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/protocol/timestamp"
+	"conclave/repl/session/internal/settings"
 	"conclave/sql/conn"
 	sqlexec "conclave/sql/exec"
 	"conclave/sql/pgcatalog"
@@ -21,7 +22,24 @@ func (c *client) openConn(s *Sessions) *conn.Conn {
 		c.conn.Open(&c.source, nil, nil)
 	}
 	c.conn.Env.Postgres = s.isPostgres()
+	c.conn.SharedIsolation = settings.EngineIsolation(s.settings.Isolation)
 	return &c.conn
+}
+
+// txnOptions returns the default options of the session's BEGIN and autocommit statements.
+func (c *client) txnOptions(s *Sessions) engine.TxnOptions {
+	o := s.settings.TxnOptions()
+	if level, isSet := c.conn.OwnIsolation(); isSet {
+		o.Isolation = level
+	}
+	return o
+}
+
+// IsRemoving implements sqlexec.Removals.
+func (q *query) IsRemoving(key string) bool {
+	return slices.ContainsFunc(q.chain.sessions.clients.all, func(other *client) bool {
+		return &other.conn != q.conn && other.Txn != nil && other.conn.Txn.HasRemoved(key)
+	})
 }
 
 // idOf returns the process ID that pg_catalog shows for a session.

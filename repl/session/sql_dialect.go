@@ -150,10 +150,12 @@ func (s *Sessions) readAsSQL(c *client, op *engine.Op) *sqlparse.Statement {
 }
 
 // showIsolation runs SHOW transaction_isolation, which uses PostgreSQL's names for the levels. name
-// is the column's name, and level the default, shown if no transaction is open.
+// is the column's name, and level the default of all sessions.
 func (call *callState) showIsolation(name string, level engine.Isolation) {
 	if call.client.Txn != nil {
 		level = call.client.conn.Txn.Options.Isolation
+	} else if own, isSet := call.client.conn.OwnIsolation(); isSet {
+		level = own
 	}
 	call.Table(name).Add(sqlexec.IsolationName(level))
 	call.Result.Rows.Columns[0].SQL = true

@@ -143,8 +143,9 @@ func (t Tooling) DetachAdminOps(name string) (notes []string) {
 
 // TxnOptionsOf returns the options of a session's open transaction, or else those of an autocommit statement.
 func (t Tooling) TxnOptionsOf(name string) engine.TxnOptions {
-	if c := t.sessions.clients.find(name); c.Txn != nil {
+	c := t.sessions.clients.find(name)
+	if c.Txn != nil {
 		return c.conn.Txn.Options
 	}
-	return t.sessions.settings.TxnOptions()
+	return c.txnOptions(t.sessions)
 }

@@ -47,7 +47,7 @@ func handleBegin(s *Sessions, call *callState, st lang.Begin) *Error {
 		return s.secondBeginError(call)
 	}
 	var err *Error
-	o := s.settings.TxnOptions()
+	o := call.client.txnOptions(s)
 	if st.Retry {
 		if o, err = retryOptions(s, c); err != nil {
 			return err
@@ -168,7 +168,7 @@ func (s *Sessions) runData(call *callState, op engine.Op) *Error {
 		return errs.New(errcode.NoTxn, "a lock needs an open transaction.").
 			Advise("BEGIN one first.")
 	}
-	o := s.settings.TxnOptions()
+	o := call.client.txnOptions(s)
 	node, note, err := s.coordinatorFor(&call.client.Client)
 	if err != nil {
 		return err

@@ -423,6 +423,10 @@ func (b *binder) cast(e *parse.Expr, s *scope) *Expr {
 	if to.Kind.IsString() {
 		operand = b.displayed(operand)
 	}
+	// Conclave's dialect has no type with a length, but the cast still cuts its string.
+	if written := e.To.Type; hasLength(written) && !hasLength(to) {
+		operand = cmp.Or(b.convert(operand, written, types.Explicit), operand)
+	}
 	result := b.convert(operand, to, types.Explicit)
 	if from := operand.Type.Kind; from == types.Time && to.Kind == types.Interval ||
 		from == types.Interval && to.Kind == types.Time {

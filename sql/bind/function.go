@@ -186,6 +186,7 @@ func (b *binder) aggregate(name string, list []*parse.Expr, e *parse.Expr, s *sc
 		if !ok || len(have) != builtin.AggregateArity(name) {
 			panic(b.noFunction(name, e, have, true))
 		}
+		a.TrimsZeros = !b.env.Postgres && a.Type.Kind == types.Numeric && have[0].Kind.Class() == types.Int
 	}
 	for i := 0; e.Details != nil && i < len(e.Order); i++ {
 		o := e.Order[i]

@@ -58,6 +58,14 @@ func (rule IndexRule) Check(i *schema.Index, env *builtin.Env) (err *sqlerr.Erro
 	return nil
 }
 
+// CutsString reports whether e has a cast to a type of strings with a length.
+func (e *Expr) CutsString() bool {
+	return e.has(func(e *Expr) bool { return e.Op == Cast && hasLength(e.Type) })
+}
+
+// hasLength reports whether t is CHAR(n) or VARCHAR(n), or an array of those.
+func hasLength(t types.Type) bool { return t.Len != 0 && (t.Kind.IsString() || t.Elem.IsString()) }
+
 // has reports whether test is true of a node of e, which may be nil.
 func (e *Expr) has(test func(*Expr) bool) bool {
 	return e != nil && (test(e) || slices.ContainsFunc(e.Args, func(arg *Expr) bool { return arg.has(test) }))

@@ -114,6 +114,8 @@ type Aggregate struct {
 	Order    []SortKey
 	Distinct bool
 	Filter   *Expr
+	// TrimsZeros is set if the result has no trailing zeros, as an average of integers in conclave's dialect.
+	TrimsZeros bool
 }
 
 // SetCall is a call of a set-returning function. All are forms of generate_series or unnest.

@@ -63,9 +63,9 @@ func AggregateType(name string, arg types.Type, postgres bool) (types.Type, bool
 		}
 		return types.Of(k), k.IsNumber() || k == types.Interval
 	case "avg":
-		if isInt && postgres {
+		if isInt {
 			k = types.Numeric
-		} else if isInt || k.IsFloat() {
+		} else if k.IsFloat() {
 			k = types.Real
 		}
 		return types.Of(k), k.IsNumber() || k == types.Interval

@@ -60,7 +60,7 @@ func (c *Conn) startTxn() {
 	}
 	b.isOpen, b.settings = true, c.settings.values
 	if c.backend != nil { // a script has the defaults of its SET isolation and SET mode
-		b.isolation = c.settings.defaultIsolation()
+		b.isolation = c.defaultLevel()
 		c.Txn.Options = engine.TxnOptions{
 			Pessimistic: true, Isolation: isolationLevels[b.isolation], ReadOnly: c.settings.readOnly,
 		}

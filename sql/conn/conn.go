@@ -56,6 +56,8 @@ type Conn struct {
 	TableLocks tablelock.Owner
 	Notices    []Notice // for the caller to send and clear
 	Memory     memory.Account
+	// SharedIsolation is, in a script, the default level of the sessions that have set none.
+	SharedIsolation engine.Isolation
 
 	backend        Backend // nil in a script
 	beginStatement func()  // tells the catalog

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"conclave/engine"
 	"conclave/sql/exec"
 	"conclave/sql/internal/lazymap"
 	"conclave/sql/params"
@@ -54,7 +55,25 @@ type settings struct {
 	readOnly  bool
 }
 
-func (s *settings) defaultIsolation() string { return cmp.Or(s.isolation, "read committed") }
+// defaultIsolation is the parameter for the level of new transactions. After RESET its value can be
+// "", which in a script stands for Conn.SharedIsolation.
+const defaultIsolation = "default_transaction_isolation"
+
+// defaultLevel returns the level of new transactions, as PostgreSQL names it.
+func (c *Conn) defaultLevel() string {
+	if c.backend == nil {
+		return cmp.Or(c.settings.isolation, exec.IsolationName(c.SharedIsolation))
+	}
+	return cmp.Or(c.settings.isolation, "read committed")
+}
+
+// OwnIsolation returns the default level that the session has set for itself, if any.
+func (c *Conn) OwnIsolation() (level engine.Isolation, isSet bool) {
+	if c.settings.isolation == "" {
+		return level, false
+	}
+	return isolationLevels[c.settings.isolation], true
+}
 
 // Timeouts holds statement_timeout, lock_timeout and idle_in_transaction_session_timeout. Zero is
 // no limit.
@@ -82,7 +101,7 @@ func (c *Conn) restoreSettings(v values) {
 	s.timeouts.Statement, _ = params.ParseDuration(c.Setting("statement_timeout"))
 	s.timeouts.Lock, _ = params.ParseDuration(c.Setting("lock_timeout"))
 	s.timeouts.Idle, _ = params.ParseDuration(c.Setting("idle_in_transaction_session_timeout"))
-	s.isolation = c.Setting("default_transaction_isolation")
+	s.isolation, _ = s.lookup(defaultIsolation)
 	s.readOnly = c.Setting("default_transaction_read_only") == "on"
 	c.Env.SkipsForeignKeys = c.Setting("session_replication_role") == "replica"
 	c.Env.HasISOIntervals = c.Setting("IntervalStyle") == "iso_8601"
@@ -110,12 +129,14 @@ func (c *Conn) lookUp(name string) (string, *sqlerr.Error) {
 	p, err := params.Find(name)
 	value, isSet := c.settings.lookup(p.Name)
 	switch {
+	case err == nil && p.Name == defaultIsolation:
+		return c.defaultLevel(), nil
 	case err != nil, isSet:
 		return value, err
 	case p.Name == "transaction_isolation" && c.block.isOpen:
 		return cmp.Or(c.block.isolation, exec.IsolationName(c.Txn.Options.Isolation)), nil
 	case p.Name == "transaction_isolation":
-		return c.settings.defaultIsolation(), nil
+		return c.defaultLevel(), nil
 	case p.Name == "transaction_read_only":
 		return params.OnOff(c.Txn.Options.ReadOnly), nil
 	case strings.Contains(name, ".") && !slices.Contains(c.settings.customNames, p.Name):
@@ -166,7 +187,6 @@ var needsSocket = map[string]string{
 	"statement_timeout":                   "Ctrl-C stops a statement.",
 	"idle_in_transaction_session_timeout": "KILL ends a session.",
 	"lock_timeout":                        "SET lock-timeout applies to all sessions.",
-	"default_transaction_isolation":       "SET isolation applies to all sessions.",
 	"default_transaction_read_only":       "BEGIN READ ONLY starts a read-only transaction.",
 	"transaction_isolation":               "Use SET TRANSACTION.",
 	"transaction_read_only":               "Use SET TRANSACTION.",
@@ -203,16 +223,22 @@ func (c *Conn) Set(name, value string, isLocal bool) *sqlerr.Error {
 	if isNewName {
 		s.customNames = append(s.customNames, p.Name)
 	}
+	c.assign(p.Name, canonical, isLocal)
+	return nil
+}
+
+// assign is Set for a name and a value that have been checked.
+func (c *Conn) assign(name, value string, isLocal bool) {
+	s := &c.settings
 	s.lastVersion++
 	v := values{maps.Clone(s.session), maps.Clone(s.local), s.lastVersion}
-	delete(v.local, p.Name)
+	delete(v.local, name)
 	if isLocal {
-		lazymap.Set(&v.local, p.Name, canonical)
+		lazymap.Set(&v.local, name, value)
 	} else {
-		lazymap.Set(&v.session, p.Name, canonical)
+		lazymap.Set(&v.session, name, value)
 	}
 	c.restoreSettings(v)
-	return nil
 }
 
 // reset gives a parameter, or all for "", the value that it had when the connection started.
@@ -226,6 +252,11 @@ func (c *Conn) reset(name string, isLocal bool) *sqlerr.Error {
 		return err
 	}
 	value, isSet := c.settings.initial.lookup(p.Name)
+	if p.Name == defaultIsolation {
+		c.startTxn()
+		c.assign(p.Name, value, isLocal)
+		return nil
+	}
 	if !isSet {
 		value = p.Default
 	}
@@ -243,7 +274,7 @@ func (c *Conn) setDefaultModes(m parse.Modes) (err *sqlerr.Error) {
 		return sqlerr.Unsupported("a default priority").Advise("Give PRIORITY in each BEGIN.")
 	}
 	if m.Isolation != "" {
-		err = c.Set("default_transaction_isolation", m.Isolation, false)
+		err = c.Set(defaultIsolation, m.Isolation, false)
 	}
 	if m.ReadOnly != "" && err == nil {
 		err = c.Set("default_transaction_read_only", m.ReadOnly, false)

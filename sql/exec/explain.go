@@ -37,11 +37,9 @@ type explainer struct {
 	sentences  []string
 	clientWork []string // what the client does with the rows
 	scans      map[*bind.Relation]*explainedScan
-	// locks is the locking clause in effect. writesBlindly is set if the statement writes rows
-	// without checking that they are unchanged.
-	locks         parse.Locking
-	writesBlindly bool
-	text          strings.Builder
+	// locks is the locking clause in effect.
+	locks parse.Locking
+	text  strings.Builder
 	// tree is the end of text, if that is a drawing, with its words.
 	tree linear.Alternative
 }
@@ -285,12 +283,11 @@ func (x *explainer) addUpdate(w *bind.Write) {
 	if keys == nil {
 		return
 	}
-	x.writesBlindly = x.exec.isBlind(w)
 	// A row moves if its primary key changes: it is deleted, and inserted under the new key.
 	moves, written := schema.Overlap(w.Columns, t.Key.Columns), writtenColumns(t, w.Columns)
 	for _, key := range keys {
 		x.addRowWrites(t, write{key: key, existed: true, exists: w.Set != nil &&
-			!moves, unchecked: x.writesBlindly}, written, within...)
+			!moves, unchecked: x.exec.isBlind()}, written, within...)
 	}
 	if key, all := anyRow(t); moves {
 		key = strings.ReplaceAll(key, "<", "<new-")

@@ -225,8 +225,6 @@ func (x *explainer) describeLocking() (text string) {
 	case !x.exec.hasStatementSnapshots():
 		text = "None before COMMIT (optimistic). " +
 			"If another transaction commits one of these keys first, this one fails with CONFLICT."
-	case x.writesBlindly:
-		text = "None before COMMIT (optimistic). Under READ COMMITTED the last writer wins."
 	default:
 		text = "None before COMMIT (optimistic). CPUT causes a CONFLICT if the key has changed."
 	}

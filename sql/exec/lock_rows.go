@@ -1,9 +1,12 @@
 package exec
 
 import (
+	"slices"
+
 	"conclave/engine"
 	"conclave/sql/catalog"
 	"conclave/sql/parse"
+	"conclave/sql/plan"
 	"conclave/sql/schema"
 	"conclave/sql/sqlerr"
 	"conclave/sql/tablelock"
@@ -50,10 +53,29 @@ func (l *lock) adjust(r *Executor, t *schema.Table, row, before types.Row, exist
 			copy(row, before)
 		}
 	// A fixed snapshot still has a deleted row. A lock on that fails with CONFLICT.
-	case !l.isRelocked && !t.ByColumn && r.Catalog.Store.Newest(t.RowKey(row)) == "":
+	case !l.isRelocked && r.Catalog.Store.Newest(t.OwnedKey(&t.Key, row)) == "":
 		l.isRelocked, l.isWaiting = true, true
 		r.lockRow(t, t.RowKey(row), parse.Locking{Share: true, NoWait: l.NoWait, Skip: l.Skip})
 	}
+}
+
+// noteDirectLocks notes a scan of n that takes the locks itself. On a shared store such a scan
+// does not search again after a wait, and so misses a row that has got another key meanwhile.
+func (r *Executor) noteDirectLocks(n *plan.Lock) {
+	mayWait := !n.NoWait && !n.Skip
+	if !r.Catalog.Shared || !r.hasStatementSnapshots() || !mayWait {
+		return
+	}
+	if _, isDirect := r.lockingOf(n); isDirect {
+		r.mayMissRowsOf = append(r.mayMissRowsOf, n.Direct.Table.Name)
+	}
+}
+
+// mayHaveMissedRow reports whether a primary key has changed during such a scan.
+func (r *Executor) mayHaveMissedRow() bool {
+	return slices.ContainsFunc(r.mayMissRowsOf, func(table string) bool {
+		return r.Catalog.HasKeyChanged(table, r.since)
+	})
 }
 
 // lockOrder is the order in which a statement locks a row and its guard. PostgreSQL has one lock for the
@@ -97,10 +119,15 @@ func (r *Executor) CanYield() bool { return r.triesLock && r.next == 1 && !r.has
 // Yield tells such a run that its wait has been interrupted for that purpose.
 func (r *Executor) Yield() { r.hasYielded = true }
 
-// Peers is a Host that knows the transactions of the other connections.
-type Peers interface {
+// Removals is a Poller that knows the keys that other transactions are removing.
+type Removals interface {
 	// IsRemoving reports whether one of them has called catalog.Txn.Removed with a key.
 	IsRemoving(key string) bool
+}
+
+// Peers is a Host that knows the transactions of the other connections.
+type Peers interface {
+	Removals
 	// LockTable takes a lock that excludes them, and blocks until it is granted.
 	LockTable(l tablelock.Lock, noWait bool) (hasWaited bool, err *sqlerr.Error)
 	// AwaitLock blocks until a key could be locked, and keeps no lock.
@@ -112,7 +139,9 @@ type Peers interface {
 // awaitRemoval queues a wait for the transaction that is removing a unique key, if there is one, and a
 // read of the key. It keeps no lock.
 func (r *Executor) awaitRemoval(key string) bool {
-	if peers, is := r.Poller.(Peers); !is || !r.hasStatementSnapshots() || !peers.IsRemoving(key) {
+	others, isKnown := r.Poller.(Removals)
+	mayWait := r.hasStatementSnapshots() && r.Txn.Options.Pessimistic
+	if !isKnown || !mayWait || !others.IsRemoving(key) {
 		return false
 	}
 	r.enqueue(engine.Op{Kind: engine.OpSavepoint, Key: savepoint, NoLock: true})

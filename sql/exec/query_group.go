@@ -188,6 +188,9 @@ func (s *groupState) result(r *Executor, a *bind.Aggregate, i int) types.Value {
 	}
 	v, err := s.accumulators[i].Result(&r.context, a.Name, a.Type)
 	r.fail(err)
+	if a.TrimsZeros {
+		v = v.Canonical()
+	}
 	r.chargeMemory(0, len(v.S))
 	return v
 }

@@ -38,6 +38,7 @@ func (r *Executor) open(n plan.Node) operator {
 	case *plan.Join:
 		return &join{Join: n, left: r.open(n.Left)}
 	case *plan.Lock:
+		r.noteDirectLocks(n)
 		return r.openLock(n)
 	case *plan.Group:
 		return &group{Query: n.Query, isStreaming: n.IsStreaming, fallback: n.Fallback, input: input{operator: r.open(n.Input)}}

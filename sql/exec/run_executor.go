@@ -377,15 +377,20 @@ func (r *Executor) lockAndPlan() {
 		r.target = r.names().locate(st.Table)
 		r.lockForWriting(r.target)
 	}
-	for _, element := range st.With {
-		if element.Query.Kind != parse.Select {
-			r.lockForWriting(r.names().locate(element.Query.Table))
-		}
-	}
+	r.lockWrittenInWith(st)
 	if !r.halted {
 		r.isBinding = true
 		r.plan = r.buildPlan()
 		r.isBinding = false
+	}
+}
+
+// lockWrittenInWith locks the tables that the elements of a statement's WITH write.
+func (r *Executor) lockWrittenInWith(st *parse.Statement) {
+	for _, element := range st.With {
+		if element.Query.Kind != parse.Select {
+			r.lockForWriting(r.names().locate(element.Query.Table))
+		}
 	}
 }
 
@@ -456,4 +461,7 @@ func (r *Executor) pull() {
 		stopReading(r.subqueries[i].input)
 	}
 	r.step = (*Executor).validate
+	if r.mayHaveMissedRow() {
+		r.step = (*Executor).restart
+	}
 }

@@ -198,6 +198,7 @@ func TestWhichErrorsAreDuplicates(t *testing.T) {
 		{"client", "INSERT INTO t VALUES (2)", engine.ErrConditionFailed, true},
 		{"client-snapshot", "INSERT INTO t VALUES (2)", engine.ErrConflict, true},
 		{"client", "INSERT INTO t VALUES (2)", engine.ErrConflict, false},
+		{"client-snapshot", "INSERT INTO t VALUES (2)", engine.ErrConflict, false}, // the key is gone again
 		{"client-snapshot", "INSERT INTO t VALUES (2)", engine.ErrDeadlock, false},
 		{"pessimistic", "INSERT INTO t VALUES (2)", engine.ErrConditionFailed, false},
 		{"postgres", "INSERT INTO t VALUES (2)", engine.ErrConditionFailed, false},
@@ -212,6 +213,9 @@ func TestWhichErrorsAreDuplicates(t *testing.T) {
 			CREATE TABLE w (a int, id int PRIMARY KEY) LAYOUT COLUMNS; INSERT INTO w VALUES (NULL, 1)`)
 		s.fail = func(op *engine.Op) error {
 			if op.Kind == engine.OpPut || op.Kind == engine.OpCPut {
+				if test.isDuplicate { // the winner's rows
+					s.values["t/2"], s.values["w/2/id"] = "n=1", "2"
+				}
 				return test.failure
 			}
 			return nil

@@ -90,7 +90,7 @@ func execLine(t testing.TB, s *session.Sessions, line string) (last session.Resu
 func TestJSONHasTypes(t *testing.T) {
 	r := execLine(t, newSessions(t, session.Config{}),
 		`CREATE TABLE t (n INT PRIMARY KEY, "a""b" TEXT, ok BOOL, x INT);`+
-			`INSERT INTO t VALUES (1, '7', TRUE); SELECT *, AVG(n) / 2 AS half, n FROM t GROUP BY n`)
+			`INSERT INTO t VALUES (1, '7', TRUE); SELECT *, AVG(n)::FLOAT / 2 AS half, n FROM t GROUP BY n`)
 	const want = `"rows":[{"n":1,"a\"b":"7","ok":true,"x":null,"half":0.5,"n_6":1}]`
 	if got := string(repl.JSON{}.Append(nil, &r)); !strings.Contains(got, want) {
 		t.Error(got)

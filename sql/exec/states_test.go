@@ -92,25 +92,22 @@ func TestGuardsOfTheExecutor(t *testing.T) {
 	}
 }
 
-// Under optimistic READ COMMITTED a write is a CPUT, unless it does not depend on the old row.
-func TestWhichWritesAreConditional(t *testing.T) {
+// Under optimistic READ COMMITTED each write is a CPUT, even if it does not depend on the old row.
+func TestOptimisticWritesAreConditional(t *testing.T) {
 	s := newSessions(t, session.Config{})
 	const setup = `CREATE TABLE t (a INT, id INT PRIMARY KEY, b INT); INSERT INTO t VALUES (0, 1, 0);
 		CREATE TABLE i (id INT PRIMARY KEY, a INT UNIQUE); CREATE TABLE p (id INT PRIMARY KEY);
 		CREATE TABLE c (id INT PRIMARY KEY REFERENCES p); CREATE TABLE w (id INT PRIMARY KEY) LAYOUT COLUMNS;
 		SET isolation read committed`
 	execLine(t, s, strings.Join(strings.Fields(setup), " "))
-	for text, isConditional := range map[string]bool{
-		"UPDATE t SET a = 1, b = id WHERE id = 1": false, "DELETE FROM t WHERE id > 0": false,
-		"UPDATE t SET a = 1": true, "UPDATE t SET a = 1, b = a": true, "DELETE FROM t WHERE b = 0": true,
-		"UPDATE t SET a = 1, b = 1, id = 2": true, "DELETE FROM t RETURNING 1": true,
-		"DELETE FROM t USING p": true, "DELETE FROM i": true, "DELETE FROM p": true,
-		"DELETE FROM c": true, "DELETE FROM w": true,
+	for _, text := range []string{
+		"UPDATE t SET a = 1, b = id WHERE id = 1", "DELETE FROM t WHERE id > 0",
+		"UPDATE t SET a = 1", "UPDATE t SET a = 1, b = a", "DELETE FROM t WHERE b = 0",
+		"UPDATE t SET a = 1, b = 1, id = 2", "DELETE FROM t RETURNING 1",
+		"DELETE FROM t USING p", "DELETE FROM i", "DELETE FROM p", "DELETE FROM c", "DELETE FROM w",
 	} {
 		plan := execLine(t, s, "EXPLAIN "+text).Text
-		if strings.Contains(plan, "CPUT causes") != isConditional ||
-			strings.Contains(plan, "\n        CPUT ") != isConditional ||
-			strings.Contains(plan, "writer wins") == isConditional {
+		if !strings.Contains(plan, "CPUT causes") || !strings.Contains(plan, "\n        CPUT ") {
 			t.Errorf("%s:\n%s", text, plan)
 		}
 	}

@@ -31,8 +31,11 @@ type writeState struct {
 	deferred     []catalog.Deferred
 	rowsWritten  map[string]bool // the rows and unique keys written, if one could recur
 	hasSavepoint bool
-	isRereading  bool // a duplicate key is being read again under a lock
+	isRereading  bool   // a duplicate key is being read again under a lock
+	taken        *write // the write whose key is a duplicate
 
+	// mayMissRowsOf has the tables that noteDirectLocks has noted.
+	mayMissRowsOf []string
 	// checkedKeys has the foreign keys whose parents the statement has looked for.
 	checkedKeys []*schema.ForeignKey
 	// rowEffects says whether the statement inserts, and whether it updates or deletes, rows of any table.
@@ -49,7 +52,7 @@ type write struct {
 	old, new        string
 	existed, exists bool
 	// unchecked means that the write need not fail if the key has changed since it was read. Either
-	// the row is locked or overwritten blindly, or a concurrent writer of this key would also
+	// the row is locked, or a concurrent writer of this key would also
 	// conflict on another key of the statement.
 	unchecked bool
 	isCovered bool          // no other transaction can hold or want the key's lock; see NoLock
@@ -312,9 +315,11 @@ func (r *Executor) lostUniqueKey(op *engine.Op, err error) bool {
 	}
 	w := r.writeOf(op.Key)
 	claimsUniqueKey := w != nil && (w.mustBeUnused() || w.isColumnOfNewRow())
-	lostRace := errors.Is(err, engine.ErrConditionFailed) ||
-		(errors.Is(err, engine.ErrConflict) && r.Txn.Options.Isolation == engine.Snapshot)
-	return claimsUniqueKey && lostRace
+	if !claimsUniqueKey {
+		return false
+	}
+	isConflict := errors.Is(err, engine.ErrConflict) && r.Txn.Options.Isolation == engine.Snapshot
+	return errors.Is(err, engine.ErrConditionFailed) || (isConflict && r.isStillTaken(w))
 }
 
 // isColumnOfNewRow reports whether w is one column of an inserted row with LAYOUT COLUMNS. It may be
@@ -366,8 +371,11 @@ func (r *Executor) apply() {
 		r.lockUpdatedRow(r.writeOf(r.pairs[0].Key))
 		r.enqueue(engine.Op{Kind: engine.OpGet, Key: r.pairs[0].Key, Lock: engine.Shared})
 	case len(r.pairs) > 0:
-		r.failIfRestarted(r.writeOf(r.pairs[0].Key))
-		r.fail(r.duplicate(r.writeOf(r.pairs[0].Key), alreadyHas))
+		r.taken, r.step = r.writeOf(r.pairs[0].Key), (*Executor).reportDuplicate
+		r.failIfRestarted(r.taken)
+		if !r.halted && !r.readLatest(r.taken.key) {
+			r.reportDuplicate()
+		}
 	case r.isRereading:
 		// The duplicate was removed during the wait, so check all keys again.
 		r.step = (*Executor).validate

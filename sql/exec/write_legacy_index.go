@@ -15,6 +15,7 @@ import (
 // A stored table without that mark has each array in its keys as it was written. Such a legacy index cannot
 // find a value, and may hold duplicates although it is unique. Its keys are kept up to date, but queries do
 // not use it, and constraints scan the table instead. A schema change that rewrites the table converts it.
+// The same holds for a unique index on a cast to VARCHAR(n), whose stored keys may have the whole string.
 
 // isLegacyIndex is schema.IsLegacyIndex, but also knows the types of the expressions of an index.
 func isLegacyIndex(r *Executor, t *schema.Table, i *schema.Index) bool {
@@ -22,7 +23,9 @@ func isLegacyIndex(r *Executor, t *schema.Table, i *schema.Index) bool {
 		return schema.IsLegacyIndex(i)
 	}
 	rules, err := bind.RulesOf(t, r.Env.Postgres)
-	isAmbiguous := func(e *bind.Expr) bool { return types.HasSeveralTexts(e.Type.Elem) }
+	isAmbiguous := func(e *bind.Expr) bool {
+		return types.HasSeveralTexts(e.Type.Elem) || e.CutsString()
+	}
 	return err == nil && i.Unique && slices.ContainsFunc(rules.Indexes[i.Name].Values, isAmbiguous)
 }
 

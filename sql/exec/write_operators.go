@@ -43,7 +43,7 @@ func (r *Executor) openWrite(n *plan.Write) operator {
 	if u.Write != nil {
 		u = new(update)
 	}
-	u.writer, u.isBlind = w, r.isBlind(n.Write)
+	u.writer, u.isBlind = w, r.isBlind()
 	if r.notesFunctionsOf(n.Table.Name) {
 		u.function = r.noteUpdateFunction(n.Write)
 	}
@@ -87,32 +87,9 @@ func (r *Executor) markWritten(key string) bool {
 }
 
 // isBlind reports whether an UPDATE or DELETE under READ COMMITTED can write its rows without
-// checking that they are unchanged. It can if it has locked them, or if neither the choice of rows
-// nor the written values depend on their non-key columns. At other isolation levels it returns
-// false, because the store detects the conflict.
-func (r *Executor) isBlind(w *bind.Write) bool {
-	t := w.Table
-	if !r.hasStatementSnapshots() || r.Txn.Options.Pessimistic {
-		return r.hasStatementSnapshots()
-	}
-	if t.ByColumn || len(t.Indexes) > 0 || len(t.ForeignKeys)+len(t.Children) > 0 || w.Returns ||
-		w.Source.From.Table == nil {
-		return false
-	}
-	for c := range t.Columns {
-		slot := bind.Range{Lo: w.Row.Lo + c, Hi: w.Row.Lo + c + 1}
-		isSet := slices.Contains(w.Columns, c)
-		if slices.Contains(t.Key.Columns, c) {
-			if isSet {
-				return false
-			}
-		} else if w.Kind == parse.Update && !isSet || w.Source.Where.Reads(slot) ||
-			slices.ContainsFunc(w.Set, func(e *bind.Expr) bool { return e.Reads(slot) }) {
-			return false
-		}
-	}
-	return true
-}
+// checking that they are unchanged, because it has locked them. At other isolation levels it
+// returns false, because the store detects the conflict.
+func (r *Executor) isBlind() bool { return r.hasStatementSnapshots() && r.Txn.Options.Pessimistic }
 
 // update runs UPDATE and DELETE.
 type update struct {
@@ -233,6 +210,7 @@ const (
 	probing     upsertStage = iota // about to read the arbiter's key
 	readKey                        // that read is done
 	readRow                        // the conflicting row has been read
+	rereadKey                      // DO NOTHING has read the latest version of the key
 	testingRow                     // WHERE is being evaluated
 	updatingRow                    // SET is being evaluated
 )
@@ -334,10 +312,14 @@ func (in *insert) writeRow(r *Executor, c rowChange, columns []int) {
 func (in *insert) updateConflicting(r *Executor, i *schema.Index, proposed types.Row) {
 	t, u, clause := in.Table, &in.upsert, in.Conflict
 	switch {
-	case clause.Set == nil && !u.hasWaited && r.awaitRemoval(r.pairs[0].Key):
+	case clause.Set == nil && u.stage == readKey && !u.hasWaited && r.awaitRemoval(r.pairs[0].Key):
 		u.hasWaited = true
 		return
+	case clause.Set == nil && u.stage != rereadKey && r.readLatest(r.pairs[0].Key):
+		u.stage = rereadKey
+		return
 	case clause.Set == nil:
+		r.failIfRemoved(t)
 		*u, r.pairs = upsert{}, nil
 		return
 	case u.stage < readRow:

@@ -150,9 +150,7 @@ var movesCursor = lazy.Regexp(`(?i)^(\s+(forward|next|all|\d+))*\s+(in|from)\s+(
 	`\s*($|[;#\n]|--|=>)`)
 
 // languageSettings are the parameters that the key-value language has as settings of its own.
-var languageSettings = []string{
-	"lock_timeout", "default_transaction_isolation", "transaction_isolation",
-}
+var languageSettings = []string{"lock_timeout", "transaction_isolation"}
 
 // startsWithParameter reports whether s starts with one of PostgreSQL's parameters. With
 // needsValue, = or TO must follow its name, which tells SET from that of Redis.
