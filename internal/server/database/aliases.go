@@ -28,8 +28,6 @@ type aliases struct {
 	names []string
 	// folder is the data folder that keeps names, or "".
 	folder string
-	// areUnknown means that a folder has data but no aliasesFile. Its clients may have used any name, so all are accepted.
-	areUnknown bool
 }
 
 func isBuiltInName(name string) bool {
@@ -45,7 +43,6 @@ func (a *aliases) open(folder string, isRecovered bool) error {
 	path := filepath.Join(folder, aliasesFile)
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		a.areUnknown = true
 		return nil
 	}
 	if err != nil {
@@ -70,9 +67,6 @@ func writeAliases(folder string, names []string) error {
 func (a *aliases) copyTo(folder string) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.areUnknown {
-		return nil
-	}
 	return writeAliases(folder, a.names)
 }
 
@@ -86,7 +80,7 @@ func (a *aliases) isEmpty() bool {
 func (a *aliases) admit(name string, mayAdd bool) *sqlerr.Error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.areUnknown || slices.Contains(a.names, name) {
+	if slices.Contains(a.names, name) {
 		return nil
 	}
 	if len(a.names) > 0 || !mayAdd {

@@ -72,12 +72,12 @@ func TestAliasesInDataFolder(t *testing.T) {
 	}
 	wantReached(t, config, createT, "test old dev", "old dev")
 
-	// A folder without the file may have been used under any name.
+	// A folder without the file, as a script makes it, has no alias yet.
 	if err := os.Remove(file); err != nil {
 		t.Fatal(err)
 	}
-	wantReached(t, config, createT, "test dev", "test dev")
-	wantReached(t, config, createT, "other dev", "other dev")
+	wantReached(t, config, createT, "test dev", "test")
+	wantReached(t, config, createT, "other test", "test")
 }
 
 func TestConnectInScript(t *testing.T) {
