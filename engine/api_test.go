@@ -252,6 +252,19 @@ func TestStatusOfAPartialCommitNeedsNoOption(t *testing.T) {
 	}
 }
 
+func TestOutcomeOfAPartialCommit(t *testing.T) {
+	c := kit.Cluster(t, engine.Options{Settings: engine.Settings{Protocol: engine.NoProtocol}})
+	x := kit.Begin(t, c, engine.TxnOptions{})
+	id := x.ID()
+	kit.Must(t, errors.Join(c.Kill("n3"), x.Put("a", "1"), x.Put("z", "1")))
+	if _, err := x.Commit(); err == nil {
+		t.Fatal("it has committed without n3")
+	}
+	if status, _ := c.Status(id); status.Outcome != "partial" || c.Outcome(id) != "partial" {
+		t.Errorf("Status returns %+v, and Outcome %s", status, c.Outcome(id))
+	}
+}
+
 func TestVerifyInvariant(t *testing.T) {
 	for _, test := range []struct {
 		name     string
