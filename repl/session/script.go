@@ -9,6 +9,7 @@ import (
 	"conclave/engine/view"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
+	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/keyspread"
@@ -261,6 +262,11 @@ func handleExpect(s *Sessions, call *callState, st lang.Expect) *Error {
 	if last == nil {
 		return errs.New(errcode.Expectation, "%s has no result yet to compare.", call.client.Name)
 	}
+	// In a saved run or a student's submission, the refusal would cost the statements after it.
+	isStored := call.isSaved || s.script.sandboxed
+	if call.HasLowerCaseOK && !isStored && result.ReadsOneValue(last) {
+		return errs.New(errcode.Expectation, "%s", result.AmbiguousOK)
+	}
 	for _, a := range st.Alternatives {
 		fit := last.Fits(a)
 		switch a.(type) {
@@ -274,9 +280,6 @@ func handleExpect(s *Sessions, call *callState, st lang.Expect) *Error {
 		holds = holds || fit
 	}
 	if holds {
-		if !call.isSaved && ignoresValue(st, last) {
-			call.Note(`no value was compared: OK matches any success. For the value ok, write => "ok"`)
-		}
 		return nil
 	}
 	if w := call.client.waiting(); w != nil && last.Status == Waiting { // the lock may have passed on
@@ -285,18 +288,4 @@ func handleExpect(s *Sessions, call *callState, st lang.Expect) *Error {
 		last = &current
 	}
 	return errs.New(errcode.Expectation, "%s", last.Mismatch(st))
-}
-
-// ignoresValue reports whether st has the keyword OK, although r is a read of a single value.
-func ignoresValue(st lang.Expect, r *Result) bool {
-	if r.Status != OK || !slices.Contains(st.Alternatives, lang.Expectation(lang.WordOK)) {
-		return false
-	}
-	switch r.Stmt.(type) {
-	case lang.Get:
-		return true
-	case lang.Select:
-		return r.Rows != nil && len(r.Rows.Columns) == 1 && len(r.Rows.Rows) <= 1
-	}
-	return false
 }

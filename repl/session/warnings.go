@@ -30,6 +30,7 @@ func (call *callState) warnBeforeRun(s *Sessions, st *lang.Statement, written la
 			call.Warn(warning.ForArithmetic(a, s.peek(c, a.Key), isPut))
 		}
 	}
+	call.HasLowerCaseOK = written.HasLowerCaseOK
 	if written.NamesReadUncommitted {
 		call.Note(result.SubstitutionNote)
 	}

@@ -26,6 +26,8 @@ type Call struct {
 
 	// IsSteered means that a user interface runs the statement, and discards its result.
 	IsSteered bool
+	// HasLowerCaseOK is that of the statement's lang.Spelling. It is false in a replay.
+	HasLowerCaseOK bool
 }
 
 // RolledBack is the Result.Outcome of a rollback.
