@@ -17,15 +17,8 @@ func (t Tooling) WrittenKeys(txn uint64, from, to string) []string {
 	return clientsOf(t.cluster).WrittenKeys(base.TxnID(txn), base.Span{Lo: from, Hi: to})
 }
 
-// WouldRefuse reports whether the participants would certainly refuse one of some transactions
-// for a conflict, if they committed in the given order. It runs no events.
-func (t Tooling) WouldRefuse(txns []uint64) bool {
+// SnapshotTS returns the timestamp of the latest snapshot of an open transaction, or 0.
+func (t Tooling) SnapshotTS(txn uint64) uint64 {
 	defer lock(t.cluster).Unlock()
-	return clientsOf(t.cluster).WouldRefuse(txns)
-}
-
-// StartTS returns the start timestamp of an open transaction, or 0 if it has none.
-func (t Tooling) StartTS(txn uint64) uint64 {
-	defer lock(t.cluster).Unlock()
-	return uint64(clientsOf(t.cluster).StartTS(base.TxnID(txn)))
+	return uint64(clientsOf(t.cluster).SnapshotTS(base.TxnID(txn)))
 }

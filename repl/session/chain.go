@@ -123,7 +123,7 @@ func (s *Sessions) submitCommit(c *client, op engine.Op) Ticket {
 	sqlTxn := c.conn.Txn // the catalog may keep it longer than the session does
 	ch := &chain{sessions: s, client: c, txn: c.Txn, sqlTxn: &sqlTxn,
 		prepares: op.Kind == engine.OpPrepare, endOp: &op}
-	if call := sqlexec.BeforeCommit(s.catalog, &sqlTxn); call != nil {
+	if call := sqlexec.CheckDeferred(&sqlTxn); call != nil {
 		q := &query{conn: &c.conn, chain: chain{sessions: s, client: c}}
 		q.Statement, q.Call, q.Catalog, q.Simulated = call.Prepared.Statement, call, s.catalog, s.cluster
 		c.conn.Attach(&q.Job)
@@ -238,6 +238,7 @@ func (ch *chain) Rollback() bool {
 // which once.IsConflict recognizes.
 func (ch *chain) Retry(stage retry.Stage, err error) bool {
 	if stage == retry.Committing {
+		ch.sqlTxn.CommitTS = ch.loop.Commit.CommitTS
 		ch.sessions.catalog.End(ch.sqlTxn, catalog.OutcomeOf(err, &ch.loop.Commit, ch.prepares))
 	}
 	ch.loop.Err = ch.endEnlisted(err)

@@ -21,7 +21,7 @@ func addToV(n int) string { return fmt.Sprintf("ALTER TABLE t ALTER v TYPE INT U
 
 // A transaction runs first, another session then runs second, and the transaction commits. The two write
 // different keys, so the store sees no conflict.
-func TestDataDecidesOverlaps(t *testing.T) {
+func TestOverlapsOfSchemaChanges(t *testing.T) {
 	const (
 		conflict  = "=> ERROR CONFLICT"
 		replacesU = "ALTER TABLE p DROP u, ADD u INT UNIQUE"
@@ -29,27 +29,16 @@ func TestDataDecidesOverlaps(t *testing.T) {
 	)
 	tests := []struct{ name, first, second, want, afterwards string }{
 		{
-			name: "converted values pass a check", first: addToV(1), second: "ALTER TABLE t ADD CHECK (v > 0)",
-			afterwards: "SELECT id FROM t WHERE v = 4 => 3",
-		},
-		{
-			name: "converted values fail a check", first: addToV(1), second: "ALTER TABLE t ADD CHECK (v < 4)",
+			name: "a conversion misses a check", first: addToV(1), second: "ALTER TABLE t ADD CHECK (v > 0)",
 			want: conflict, afterwards: "SELECT max(v) FROM t => 3",
 		},
-		{name: "a check passes converted values", first: "ALTER TABLE t ADD CHECK (v > 0)", second: addToV(1)},
+		{name: "a check misses a conversion", first: "ALTER TABLE t ADD CHECK (v > 0)", second: addToV(1), want: conflict},
+		{name: "a conversion misses a row", first: addToV(1), second: "INSERT INTO t VALUES (4, 4)", want: conflict},
+		{name: "a parent is added", first: "CREATE INDEX ON c (u)", second: "INSERT INTO p VALUES (2)", want: conflict},
 		{
-			name: "a check fails converted values", first: "ALTER TABLE t ADD CHECK (v < 4)", second: addToV(1),
-			want: conflict,
-		},
-		{
-			name:   "a savepoint undoes the violation",
-			first:  addToV(1) + "; SAVEPOINT x; " + addToV(10) + "; ROLLBACK TO x",
+			name:   "a savepoint undoes the change",
+			first:  "SAVEPOINT x; " + addToV(10) + "; ROLLBACK TO x",
 			second: "ALTER TABLE t ADD CHECK (v < 5)",
-		},
-		{
-			name:   "a savepoint undoes the repair",
-			first:  addToV(10) + "; SAVEPOINT x; " + addToV(-10) + "; ROLLBACK TO x",
-			second: "ALTER TABLE t ADD CHECK (v < 5)", want: conflict,
 		},
 		{name: "TRUNCATE misses an index", first: "TRUNCATE t", second: "CREATE UNIQUE INDEX k ON t (v)", want: conflict},
 		{name: "a replaced column is filled", first: replacesU + "; UPDATE p SET u = id", second: "SELECT 1"},
@@ -78,30 +67,41 @@ func TestDataDecidesOverlaps(t *testing.T) {
 	}
 }
 
-// Under READ COMMITTED, a rewrite must not overwrite a later change of a row. USING NULL loses none.
+// Under READ COMMITTED, a rewrite must not overwrite a later change of a row.
 func TestRewriteLosesNoChangeOnEtcd(t *testing.T) {
 	client := connect(t, sharedEtcd(t).newDB().url())
 	client.run("CREATE TABLE t (id INT PRIMARY KEY, v INT); INSERT INTO t VALUES (1, 1)")
 	client.run("a: BEGIN READ COMMITTED; a: " + addToV(1) + "; main: UPDATE t SET v = 7; a: COMMIT => ERROR CONFLICT")
-	client.run("a: BEGIN READ COMMITTED; a: ALTER TABLE t ALTER v TYPE INT USING NULL; main: UPDATE t SET v = 8; a: COMMIT")
 }
 
-// The removal of a copied table conflicts only with a change that the copy has missed.
+// The removal of a copied table conflicts with a change that the copy has missed.
 func TestCopyLosesNoChangeOnPostgres(t *testing.T) {
 	client := connect(t, sharedPostgres(t).newDB().url())
 	client.run("CREATE TABLE t (id INT PRIMARY KEY, v INT, x INT); CREATE TABLE n (v INT); INSERT INTO t VALUES (1, 1)")
 	const copies = "a: BEGIN READ COMMITTED; LOCK TABLE t; INSERT INTO t VALUES (2, 2); INSERT INTO n SELECT v FROM t"
 	client.run(copies + "; main: UPDATE t SET v = 7; a: TRUNCATE t; COMMIT => ERROR CONFLICT")
-	client.run(copies + "; main: UPDATE t SET x = 7; a: TRUNCATE t; COMMIT => COMMITTED")
 }
 
-// etcd has no lock that would make a draw wait for ALTER SEQUENCE. After the value 1, INCREMENT 2 goes on with 3.
+// etcd has no lock that would make a draw wait for ALTER SEQUENCE.
 func TestAlteredSequenceRepeatsNoValueOnEtcd(t *testing.T) {
 	client := connect(t, sharedEtcd(t).newDB().url())
-	client.run("CREATE SEQUENCE s; CREATE SEQUENCE r; SELECT nextval('s'), nextval('r')")
-	client.run("a: BEGIN READ COMMITTED; ALTER SEQUENCE s INCREMENT 2; main: SELECT nextval('s') => 2; a: COMMIT")
-	client.run("a: BEGIN READ COMMITTED; ALTER SEQUENCE r INCREMENT 2; main: SELECT nextval('r'), nextval('r')")
+	client.run("CREATE SEQUENCE s; SELECT nextval('s')")
+	client.run("a: BEGIN READ COMMITTED; ALTER SEQUENCE s INCREMENT 2; main: SELECT nextval('s') => 2")
 	client.run("a: COMMIT => ERROR CONFLICT")
+}
+
+// A counter keeps its key, and another process gives a new table or sequence with the old name another.
+func TestRenameRepeatsNoValue(t *testing.T) {
+	forEachStore(t, func(t *testing.T, testdb testDB) {
+		client := connect(t, testdb.url())
+		client.run("CREATE TABLE t (id SERIAL PRIMARY KEY, v INT); CREATE SEQUENCE s")
+		client.run("BEGIN; ALTER TABLE t RENAME TO u; INSERT INTO u (v) VALUES (0) RETURNING id => 1; ROLLBACK")
+		client.run("INSERT INTO t (v) VALUES (0) RETURNING id => 2; ALTER TABLE t RENAME TO u; ALTER SEQUENCE s RENAME TO r")
+		other := connect(t, testdb.url())
+		other.run("CREATE TABLE t (id SERIAL PRIMARY KEY, v INT); INSERT INTO t (v) VALUES (0) RETURNING id => 1")
+		other.run("CREATE SEQUENCE s; SELECT nextval('s') => 1")
+		client.run("INSERT INTO u (v) VALUES (0) RETURNING id => 3; SELECT nextval('r') => 1")
+	})
 }
 
 // A draw that has waited for ALTER SEQUENCE uses the new increment.
@@ -118,17 +118,6 @@ func TestAlterTableDoesNotReadItsSequences(t *testing.T) {
 		client.run("SET isolation serializable; CREATE SEQUENCE s; CREATE TABLE t (n INT DEFAULT nextval('s'))")
 		client.run("a: BEGIN; ALTER TABLE t ADD v INT; main: ALTER SEQUENCE s INCREMENT 5; a: COMMIT")
 	})
-}
-
-// If etcd refuses the transaction anyway, the client gets etcd's reason.
-func TestOverlapKeepsErrorOfEtcd(t *testing.T) {
-	client := connect(t, sharedEtcd(t).newDB().url())
-	client.run(overlapSetup)
-	message := client.run("a: BEGIN; a: " + addToV(1) + "; main: UPDATE t SET v = 7; a: COMMIT => ERROR CONFLICT")
-	assertContains(t, message, "was changed at revision")
-
-	client.run("INSERT INTO t SELECT n, n FROM generate_series(10, 59) n")
-	client.run("a: BEGIN; a: " + addToV(100) + "; main: ALTER TABLE t ADD CHECK (v < 100); a: COMMIT => ERROR LIMIT")
 }
 
 // watchedDB counts the transactions that have no name, as those of a validation, and can fail them.
@@ -164,7 +153,8 @@ func TestReadsOfValidation(t *testing.T) {
 			t.Errorf("%d reads, although no schema change overlaps another transaction", db.numUnnamed)
 		}
 
-		client.run("a: BEGIN; a: " + addToV(1) + "; main: ALTER TABLE t ADD CHECK (v > 0)")
+		const replacesU = "a: BEGIN; a: ALTER TABLE p DROP u, ADD u INT UNIQUE; a: UPDATE p SET u = id"
+		client.run(replacesU)
 		before, _, _ := server.HistorySpan()
 		client.run("a: COMMIT")
 		if after, _, _ := server.HistorySpan(); after != before || db.numUnnamed == 0 {
@@ -172,8 +162,8 @@ func TestReadsOfValidation(t *testing.T) {
 		}
 
 		db.failure = driver.Errorf(engine.ErrUnavailable, "there are too many connections.")
-		client.run("a: BEGIN; a: " + addToV(1) + "; main: ALTER TABLE t ADD CHECK (v > 1)")
-		assertContains(t, client.run("a: COMMIT => ERROR UNAVAILABLE; SELECT max(v) FROM t => 6"),
-			"COMMIT must check the rows of t, but cannot read them: there are too many connections.")
+		client.run(replacesU)
+		assertContains(t, client.run("a: COMMIT => ERROR UNAVAILABLE"),
+			"COMMIT must check the rows of p, but cannot read them: there are too many connections.")
 	})
 }

@@ -3,7 +3,6 @@ package catalog
 import (
 	"slices"
 
-	"conclave/engine"
 	"conclave/sql/internal/lazymap"
 	"conclave/sql/schema"
 )
@@ -44,48 +43,18 @@ func (c *Catalog) Renew(t *Txn) {
 
 // WroteRows records that t wrote rows of a table, after reading its schema at clock since.
 func (c *Catalog) WroteRows(t *Txn, table *schema.Table, since uint64) {
-	WroteRowsOf(c, t, table, since, InsertsRows|UpdatesRows)
-}
-
-// WroteRowsOf is WroteRows for a statement that knows which of InsertsRows and UpdatesRows apply.
-func WroteRowsOf(c *Catalog, t *Txn, table *schema.Table, since uint64, effects Effects) {
-	change := Change{Effects: writesRows | effects}
-	if t.hasDrawn {
-		change.Effects |= drawsValues
+	a := access{kind: rowWrite, name: table.Name, table: table, since: since}
+	a.change = change{effects: WritesRows, isLocked: t.LockOf(table.Name) != 0}
+	a.conflicting = conflictingWith(WritesRows)
+	if a.isLocked {
+		a.ordered = allConflicting
 	}
-	c.add(t, access{kind: rowWrite, name: table.Name, table: table, change: change, since: since,
-		isLocked: t.LockOf(table.Name) != 0})
-}
-
-// UsedSequence records that t has got a value from the sequence of a column, which any later write may store.
-func UsedSequence(c *Catalog, t *Txn) {
-	if !t.hasDrawn {
-		c.resolveCommitted()
-		t.hasDrawn = true
-		t.firstDrawAt = c.clock
-	}
+	c.add(t, a)
 }
 
 // WroteSchema records that t wrote a descriptor. table is nil after DROP TABLE.
 func (c *Catalog) WroteSchema(t *Txn, name string, table *schema.Table, since uint64) {
-	c.add(t, access{kind: schemaWrite, name: name, table: table, since: since,
-		change: Change{Effects: writesSchema}, isLocked: t.seesAllRows(name)})
-}
-
-// Claimed records that t truncated or locked a table, so that it conflicts with its writers.
-func (c *Catalog) Claimed(t *Txn, name string, since uint64) {
-	Changed(c, t, name, Change{Effects: claimsTable}, since, t.seesAllRows(name))
-}
-
-// ChangedKey records that t changed the primary key of a row of a table.
-func (c *Catalog) ChangedKey(t *Txn, table string) {
-	Changed(c, t, table, Change{Effects: changesKey}, 0, true)
-}
-
-// HasKeyChanged reports whether a transaction that called ChangedKey has committed after the clock
-// since, or is committing.
-func (c *Catalog) HasKeyChanged(table string, since uint64) bool {
-	return c.hasChanged(table, changesKey, since)
+	c.add(t, access{kind: schemaWrite, name: name, table: table, since: since})
 }
 
 // NoteRename records that a transaction gives a sequence or a type a new name.
@@ -101,7 +70,7 @@ func (c *Catalog) RenamedTo(name string) string {
 
 // AddedLabel records that t ran ADD VALUE on an enum.
 func (t *Txn) AddedLabel(enum, label string) {
-	t.accesses = append(t.accesses, access{kind: labelAdded, name: enum + "\x00" + label, isLocked: true})
+	t.accesses = append(t.accesses, access{kind: labelAdded, name: enum + "\x00" + label})
 }
 
 // HasAddedLabel reports whether AddedLabel has recorded a label.
@@ -114,12 +83,6 @@ func (t *Txn) HasAddedLabel(enum, label string) bool {
 // HasAddedLabels reports whether AddedLabel has recorded any label.
 func HasAddedLabels(t *Txn) bool {
 	return slices.ContainsFunc(t.accesses, func(a access) bool { return a.kind == labelAdded })
-}
-
-// seesAllRows reports whether the statement's snapshot has every committed row of a table. That is
-// so under READ COMMITTED if the snapshot was taken with an exclusive table lock held.
-func (t *Txn) seesAllRows(name string) bool {
-	return t.IsReadCommitted() && t.LockOf(name) == engine.Exclusive
 }
 
 // Damaged returns the last schema of a table whose descriptor was overwritten or deleted by a
@@ -179,8 +142,6 @@ type Counter struct {
 	Key       string
 	Count     int64
 	isChanged bool
-	// origin is the key that other transactions still use for the sequence, if this one has only renamed it.
-	origin string
 }
 
 // SetCount records the new value of a counter, if t owns that.

@@ -7,7 +7,6 @@
 package catalog
 
 import (
-	"cmp"
 	"errors"
 	"maps"
 	"math"
@@ -44,18 +43,10 @@ type Catalog struct {
 
 	exclusive []exclusiveLock
 
-	// validator is nil until a statement has called SetValidator.
-	validator Validator
+	// childChecker is nil until ReplacedKey has been called.
+	childChecker ChildChecker
 	// timestamps is nil unless a statement has called SetTimestamps.
 	timestamps Timestamps
-	// hasValidatedParents is set once a transaction has had the effect validatesParents.
-	hasValidatedParents bool
-	// hasReplacedKeys is set once a transaction with the effect ReplacesKey has begun to commit.
-	hasReplacedKeys bool
-	// sharesFunctionsUntil is the clock until which HasRecentRewrite holds.
-	sharesFunctionsUntil uint64
-	// functions has the row functions that committed transactions have shared with recent rewrites.
-	functions []committedFunction
 
 	mayHaveInvalidRows bool            // see HasOnlyValidRows
 	plainKeys          map[string]bool // see NotePlainKey
@@ -118,12 +109,6 @@ type cacheEntry struct {
 	schemaChangedAt uint64
 	// changes has each distinct change of the table that has been committed.
 	changes []committedChange
-	// committedBy is set only if timestamps come from clocks.
-	committedBy commitTimestamps
-	// owner is the latest table that has been given the name; see lastOwnerOf. formerOwnerDroppedAt is the
-	// clock at which the one before it was dropped or renamed.
-	owner                TableID
-	formerOwnerDroppedAt uint64
 }
 
 // Txn is the SQL layer's state of a transaction.
@@ -133,13 +118,17 @@ type Txn struct {
 	Own     bool // it is an autocommit transaction, of one statement
 
 	Start int64 // the value of now(), as a timestamp
+	// CommitTS is the timestamp that its COMMIT has returned, or 0.
+	CommitTS uint64
+
+	// snapshotTS is set by NoteSnapshot.
+	snapshotTS uint64
+	// hasNotedEffects is set once the catalog has its effects as committed, which can precede End.
+	hasNotedEffects bool
 
 	beganAt               uint64
-	firstDrawAt           uint64 // the clock at which hasDrawn was set
 	locks                 []tableLock
 	tablesRead            []string        // see Read
-	sources               map[string]bool // see UsedAsSource
-	rowFunctions          *rowFunctions   // nil until it is needed
 	drawn                 []string        // the counters that it has advanced outside the transaction
 	changedRows           map[string]bool // the rows with foreign keys that it has updated or deleted
 	lockedParents         map[string]bool // see LockedParent
@@ -149,7 +138,6 @@ type Txn struct {
 	deferrals             deferrals
 	counters              []Counter       // one for each access of the kind counterReset
 	lockedCounters        map[string]bool // see AdvancesCounter
-	hasDrawn              bool            // see UsedSequence
 	hasRolledBackCounters bool
 	hasForgottenLocks     bool
 	outcomeUnknown        bool // its COMMIT returned without a known outcome
@@ -158,39 +146,28 @@ type Txn struct {
 // access records one action of a transaction, of a kind listed below. name is that of the table,
 // savepoint or counter.
 type access struct {
-	kind     accessKind
-	isLocked bool // a table lock excludes conflicts; of a savepoint: ROLLBACK TO keeps locks
-	// conflicting has the effects of other transactions that invalidate the access.
-	conflicting Effects
+	kind accessKind
+	// change is what the access does to its table.
+	change
+	// conflicting has the effects of other transactions that conflict with the access. ordered has those of them
+	// that do not if the other transaction has held its table locks.
+	conflicting, ordered Effects
+	// keepsLocks is set in a savepoint whose ROLLBACK TO releases no lock.
+	keepsLocks bool
 
 	name       string
 	table      *schema.Table // the schema under which the rows were written, or the new schema
 	since      uint64        // the catalog clock of the snapshot that it read
+	snapshotTS uint64        // the timestamp of that snapshot, if timestamps come from clocks
 	tablesRead int32         // of a savepoint: how many there were
 	exclusive  int32         // of a savepoint: how many of Catalog.exclusive the transaction had
 	// saved is set in an access of the kind savepointMark.
-	saved *savedState
+	saved *deferrals
 
 	// keys is set in an access of the kind rowsReplaced.
 	keys *[]string
-	// change is what the access does to its table. Its Effects are 0 if it conflicts with nothing.
-	change Change
-	// rewrite is set in an access of the kind rowsRewritten.
-	rewrite *Rewrite
-	// continuation is set in an access of the kind counterContinued.
-	continuation *continuation
-	// position is set in an access of the kinds sequenceRestarted and rowNumbersMoved.
-	position *counterPosition
-	// original is set in an access of the kinds rowsCopied and originalRemoved.
-	original *Original
-	// id is set in an access of the kind tableNamed, and by WroteReplacement.
-	id *TableID
-}
-
-// savedState is the state of a transaction that ROLLBACK TO restores, other than its accesses and its locks.
-type savedState struct {
-	deferrals       deferrals
-	numRowFunctions int
+	// count is set in an access of the kind counterLeft.
+	count int64
 }
 
 type accessKind uint8
@@ -203,15 +180,10 @@ const (
 	counterReset // name is the key of a sequence's counter
 	labelAdded   // name is that of an enum, a zero byte, and the label
 	rowsReplaced
-	rowsRewritten    // see Rewrote
-	counterContinued // name is the key of a sequence's counter
-	rowsCopied       // see Copy
-	originalRemoved
 	relationNamed // see NewName
 	indexNamed
-	tableNamed        // see NamedTable
-	rowNumbersMoved   // name is the key of their counter
-	sequenceRestarted // see Restarted
+	counterLeft // see LeftCounter
+	keyReplaced // see ReplacedKey
 )
 
 // Begin records the start of a transaction.
@@ -222,10 +194,10 @@ func (c *Catalog) Begin(t *Txn) {
 		nil, nil
 	t.lockedParents, t.removed, t.counters, t.hasRolledBackCounters = nil, nil, nil, false
 	t.watchers = nil
-	t.sources = nil
-	t.rowFunctions = nil
 	t.lockedCounters = nil
-	t.hasDrawn = false
+	t.CommitTS = 0
+	t.snapshotTS = 0
+	t.hasNotedEffects = false
 }
 
 // Ended returns the state of a session whose transaction t has ended. It keeps t's options, and the
@@ -273,17 +245,16 @@ func (c *Catalog) Sees(t *Txn, op *engine.Op) {
 	}
 	switch op.Kind {
 	case engine.OpSavepoint:
-		saved := &savedState{deferrals: t.deferrals, numRowFunctions: t.rowFunctions.len()}
-		t.accesses = append(t.accesses, access{kind: savepointMark, name: op.Key, saved: saved, isLocked: !op.NoLock,
+		saved := t.deferrals
+		t.accesses = append(t.accesses, access{kind: savepointMark, name: op.Key, saved: &saved, keepsLocks: !op.NoLock,
 			tablesRead: int32(len(t.tablesRead)), exclusive: c.keepExclusive(t, math.MaxInt32)})
 	case engine.OpRollbackTo:
 		t.ForgetLocks()
 		if i := t.last(savepointMark, op.Key); i >= 0 {
-			t.accesses, t.deferrals = t.accesses[:i+1], t.accesses[i].saved.deferrals
+			t.accesses, t.deferrals = t.accesses[:i+1], *t.accesses[i].saved
 			t.tablesRead = t.tablesRead[:t.accesses[i].tablesRead]
-			t.rowFunctions.truncate(t.accesses[i].saved.numRowFunctions)
 			c.keepExclusive(t, t.accesses[i].exclusive)
-			t.rollBackCounters(t.accesses[i].isLocked && !c.Shared)
+			t.rollBackCounters(t.accesses[i].keepsLocks && !c.Shared)
 		}
 	case engine.OpRelease:
 		if i := t.last(savepointMark, op.Key); i >= 0 {
@@ -332,7 +303,7 @@ func (c *Catalog) add(t *Txn, a access) {
 			break
 		}
 	}
-	a.conflicting = conflictingWith(a.change.Effects, t)
+	a.snapshotTS = t.snapshotTS
 	t.accesses = append(t.accesses, a)
 	c.entry(a.name)
 	if a.kind == schemaWrite {
@@ -343,7 +314,7 @@ func (c *Catalog) add(t *Txn, a access) {
 
 // covers reports whether a has all the effects of a later access of the same kind to the same table.
 func (a *access) covers(later *access) bool {
-	hasEffects := later.change.Effects&^a.change.Effects == 0 && slices.Equal(a.change.Columns, later.change.Columns)
+	hasEffects := later.effects == a.effects && later.conflicting == a.conflicting
 	return hasEffects && sameSchema(a.table, later.table)
 }
 
@@ -372,7 +343,6 @@ func (c *Catalog) Commit(t *Txn) error {
 			Advise("Run SET CONSTRAINTS ALL IMMEDIATE first.")
 	}
 	c.resolvePending()
-	c.withdrawDrops(t)
 	err := c.checkCommit(t)
 	if err != nil && c.endAbandoned() {
 		err = c.checkCommit(t)
@@ -391,14 +361,20 @@ func (c *Catalog) Commit(t *Txn) error {
 
 // checkCommit fails if t must not commit, whatever becomes of the pending transactions.
 func (c *Catalog) checkCommit(t *Txn) error {
-	err := cmp.Or(c.checkAccesses(t), c.checkContinuations(t), c.checkRestarts(t), c.checkReplacedKeys(t), c.checkCopies(t))
-	if err != nil {
+	for i := range t.accesses {
+		a := &t.accesses[i]
+		err := c.checkAccess(a)
+		if a.kind == counterLeft {
+			err = c.checkLeftCounter(a)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if err := c.checkReplacedKeys(t); err != nil {
 		return err
 	}
-	if err := c.checkDependencies(t); err != nil && !c.isLeftToStore(t) {
-		return err
-	}
-	return c.checkSkew(t)
+	return c.checkDependencies(t)
 }
 
 // committing returns the latest matching access of a transaction whose COMMIT is in progress, or
@@ -436,21 +412,13 @@ func (c *Catalog) End(t *Txn, outcome Outcome) {
 	if outcome == Aborted {
 		return
 	}
-	c.keepRowFunctions(t)
 	c.clock++
-	if UsesClocks(c) {
-		c.noteTimestamps(t)
-	}
+	c.noteEffects(t)
 	for _, a := range t.accesses {
 		cached := c.tables[a.name]
-		if a.change.Effects != 0 {
-			cached.noteCommit(committedChange{a.change, c.clock})
-		}
 		switch a.kind {
 		case counterReset:
 			c.countReset(a.name)
-		case tableNamed:
-			c.noteOwner(a.name, *a.id)
 		case schemaWrite:
 			if isFirstOfTxn := cached.schemaChangedAt != c.clock; isFirstOfTxn {
 				// This outcome may arrive after that of a later schema change.

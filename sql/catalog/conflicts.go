@@ -12,126 +12,156 @@ import (
 
 // The store detects a conflict only between two writes of one key, and under READ COMMITTED not even
 // that. A statement on a whole table also depends on keys that it does not write: a new index must
-// have an entry for each row, and TRUNCATE must delete the entries of each index. So each access
-// records its effects on a table, and which effects of other transactions would invalidate it. Of two
-// transactions that conflict in this way, the first to commit wins, unless the data shows that the overlap
-// is harmless (validation.go). docs/internals/schema-changes.md has the design.
+// have an entry for each row, and TRUNCATE must delete the entries of each index. The catalog therefore
+// adds one rule:
+//
+//	DDL, TRUNCATE or LOCK TABLE conflicts with any concurrent write or change of that table, or of one
+//	that a foreign key links, unless a real lock has ordered them.
+//
+// The first transaction to commit wins. A commit is concurrent if the statement's snapshot lacks it.
+// docs/internals/schema-changes.md has the design.
 
 // Effects is a set of things that a transaction does to a table.
-type Effects uint32
+type Effects uint8
 
-// The effects. Those that change rows or keys count only if they concern at least one.
+// The effects.
 const (
-	writesRows   Effects = 1 << iota // INSERT, UPDATE or DELETE
-	writesSchema                     // it writes the descriptor
-	claimsTable                      // TRUNCATE or LOCK TABLE
+	WritesRows   Effects = 1 << iota // INSERT, UPDATE or DELETE; of a type or a schema: a new object uses it
+	LocksTable                       // LOCK TABLE in conclave's dialect, for which no writer waits
+	ChangesTable                     // DDL or TRUNCATE
+	ChangesLink                      // LocksTable or ChangesTable on a table that a foreign key links
 
-	DropsTable       // DROP TABLE or RENAME TO, even if an equal table takes the name
-	ReplacesSequence // RESTART IDENTITY, or a SERIAL column is dropped and added again
-	drawsValues      // it writes rows after it has drawn from the sequence of a column
-	MovesCounter     // the sequence of a column continues under another counter
-	RepeatsValues    // it writes values from a counter that another transaction has moved or dropped
+	// The other effects conflict with nothing. They tell a running statement what has become of its rows.
 
-	ScansRows     // a schema change reads all rows or index entries
-	ReferencesKey // a new foreign key needs a unique constraint of the table
-	DropsKey      // a unique constraint is dropped, or its columns get other names or types
-
-	InsertsRows    // INSERT or COPY
-	UpdatesRows    // UPDATE or DELETE
-	changesKey     // an UPDATE of the primary key
-	MayChangeKeys  // a statement that writes the table changes a primary key, perhaps that of another table
-	ReferencesRows // the check of a foreign key has found its parents in the table
-	RemovesRows    // TRUNCATE, DROP TABLE or RENAME TO
-	RewritesRows   // a schema change stores each row anew, possibly with the same value
-	ConvertsRows   // that rewrite changes values or their types
-	WritesNulls    // that rewrite changes values to NULL
-	ChecksRows     // the rows are checked against a new CHECK, foreign key or type
-	ChecksNulls    // the rows are checked against a new NOT NULL
-	MovesRows      // that rewrite, or a copy before DROP TABLE, gives rows or their index entries new keys
-	AddsEntries    // a new index gets the entries of the existing rows
-	RemovesEntries // the entries of an index are deleted
-	MissesEntries  // rows may have been inserted between the scan of the old entries and that of the rows
-	MissesChildren // parents are removed without the check of one of their foreign keys
-	RemovesParents // values that a child can reference are removed without the locks on their guards
-	ReplacesKey    // they are removed with their column, and the children are not locked or checked
-	ChangesText    // the text that is stored under the name of a column changes
-
-	validatesParents // the validation of a COMMIT has examined the table as a parent
+	ChangesKey   // an UPDATE of the primary key
+	RewritesRows // ChangesTable stores each row anew, or removes it
+	RemovesRows  // ChangesTable removes each row
 )
 
-// effectsOfWriter has the effects that INSERT, UPDATE and DELETE can have without a schema change.
-const effectsOfWriter = writesRows | drawsValues | InsertsRows | UpdatesRows | changesKey | MayChangeKeys |
-	ReferencesRows
+// allConflicting has the effects of the rule.
+const allConflicting = WritesRows | LocksTable | ChangesTable | ChangesLink
 
-// independentOfData has the effects whose conflicts no validation can excuse.
-const independentOfData = writesRows | writesSchema | claimsTable
-
-// replacesObject has the effects that invalidate a writer although the descriptor may end up as it was.
-const replacesObject = DropsTable | ReplacesSequence
-
-// conflictingWith returns the effects of a concurrent transaction that invalidate the effects of t.
-func conflictingWith(effects Effects, t *Txn) (conflicting Effects) {
-	// Under two-phase locking, the rows that t has read stay as they are until it ends.
-	changesRows := UpdatesRows | ConvertsRows | WritesNulls | MovesRows | RemovesRows
-	if t.Options.Locking {
-		changesRows = 0
+// conflictingWith returns the effects of a concurrent transaction that conflict with some effects.
+func conflictingWith(effects Effects) (conflicting Effects) {
+	if effects&(LocksTable|ChangesTable) != 0 {
+		return allConflicting
 	}
-	add := func(own, others Effects) {
-		if effects&own != 0 {
-			conflicting |= others
-		}
+	if effects&WritesRows != 0 {
+		conflicting |= LocksTable | ChangesTable | ChangesLink
 	}
-	add(writesRows, claimsTable|DropsTable)
-	add(drawsValues, ReplacesSequence) // the new sequence would repeat the values
-	add(ReplacesSequence, drawsValues)
-	add(writesSchema|claimsTable|ScansRows, writesRows)
-	add(ReferencesKey, DropsKey)
-	add(DropsKey, ReferencesKey)
-	add(ReferencesRows, RemovesParents)
-	add(RemovesParents, ReferencesRows)
-	add(RemovesRows|RemovesEntries|ConvertsRows, AddsEntries|(changesRows&MovesRows))
-	add(RemovesRows, changesRows&UpdatesRows)
-	add(AddsEntries, changesRows&^MovesRows)
-	add(MovesRows, changesRows)
-	add(ConvertsRows, ChecksRows)
-	add(ChecksRows, changesRows&ConvertsRows)
-	add(WritesNulls, ChecksNulls)
-	add(ChecksNulls, changesRows&WritesNulls)
-	// With a fixed snapshot, the store detects these as writes of the same keys.
-	if t.IsReadCommitted() {
-		add(RewritesRows, changesRows|RemovesEntries)
-		add(MissesEntries, InsertsRows)
-		add(RemovesParents, InsertsRows) // a new row may have a unique value that t also writes
+	if effects&ChangesLink != 0 {
+		conflicting |= LocksTable | ChangesTable | WritesRows
 	}
 	return conflicting
 }
 
-// Change is some effects on some columns of a table.
-type Change struct {
-	Effects Effects
-	// Columns has the names of the columns. It is nil for the whole table.
-	Columns []string
-}
-
-// has reports whether ch has one of the effects on one of the columns, where nil stands for all.
-func (ch Change) has(effects Effects, columns []string) bool {
-	if ch.Effects&effects == 0 {
-		return false
-	}
-	isShared := func(name string) bool { return slices.Contains(columns, name) }
-	return ch.Columns == nil || columns == nil || slices.ContainsFunc(ch.Columns, isShared)
+// change is some effects of a transaction on a table.
+type change struct {
+	effects Effects
+	// isLocked is set if the transaction has held the table locks that the effects need.
+	isLocked bool
 }
 
 // committedChange is a change of a table, with the catalog clock at its latest commit.
 type committedChange struct {
-	Change
+	change
 	at uint64
+	// timestamp is the highest timestamp of its commits. It is 0 unless timestamps come from clocks.
+	timestamp uint64
 }
 
-// Changed records a change that t has made to a table, in a statement with a snapshot at the catalog
-// clock since. isLocked says that table locks have kept all conflicting changes out since then.
-func Changed(c *Catalog, t *Txn, table string, ch Change, since uint64, isLocked bool) {
-	c.add(t, access{kind: tableChange, name: table, change: ch, since: since, isLocked: isLocked})
+// Changed records the effects of t on a table, in a statement with a snapshot at the catalog clock since.
+// isLocked says that t holds the table locks that the effects need.
+func Changed(c *Catalog, t *Txn, table string, effects Effects, since uint64, isLocked bool) {
+	a := access{kind: tableChange, name: table, change: change{effects, isLocked}, since: since}
+	a.conflicting = conflictingWith(effects)
+	if isLocked {
+		a.ordered = allConflicting
+		// A fixed snapshot can precede the lock, and then lacks the rows that the lock's earlier holders wrote.
+		if effects&(LocksTable|ChangesTable) != 0 && !t.IsReadCommitted() {
+			a.ordered = LocksTable | ChangesLink
+		}
+	}
+	c.add(t, a)
+}
+
+// ChangedLinks records ChangesLink on the tables that foreign keys link to some schemas of one table. A schema may be
+// nil. takesLocks says that t locks each linked table that its statement depends on.
+func ChangedLinks(c *Catalog, t *Txn, since uint64, takesLocks bool, schemas ...*schema.Table) {
+	for _, table := range schemas {
+		if table == nil {
+			continue
+		}
+		linked := slices.Clone(table.Children)
+		for i := range table.ForeignKeys {
+			linked = append(linked, table.ForeignKeys[i].Parent)
+		}
+		for _, name := range linked {
+			if name != table.Name {
+				Changed(c, t, name, ChangesLink, since, takesLocks || t.LockOf(name) == engine.Exclusive)
+			}
+		}
+	}
+}
+
+// DependsOn records that a statement of t has read a table at the catalog clock since, and conflicts with some
+// later effects on it, whatever the locks.
+func DependsOn(c *Catalog, t *Txn, table string, conflicting Effects, since uint64) {
+	c.add(t, access{kind: tableChange, name: table, conflicting: conflicting, since: since})
+}
+
+// Rewrote follows Changed with RewritesRows. Under two-phase locking at the level SNAPSHOT each statement has a new
+// snapshot, and no lock keeps new rows out. An earlier statement that has copied the rows must have missed none.
+func Rewrote(c *Catalog, t *Txn, table string) {
+	first := slices.IndexFunc(t.accesses, func(a access) bool { return a.kind == rowWrite || a.kind == schemaWrite })
+	if first >= 0 && t.Options.Locking && t.Options.Isolation == engine.Snapshot {
+		DependsOn(c, t, table, WritesRows, t.accesses[first].since)
+	}
+}
+
+// SinceWait is Since for a statement that may have waited for a lock. The previous holder has then committed,
+// although its client may not have learnt that yet.
+func SinceWait(c *Catalog, t *Txn) uint64 {
+	if t.IsReadCommitted() {
+		c.noteVisibleCommits()
+	}
+	return c.Since(t)
+}
+
+// noteVisibleCommits records the effects of the pending transactions that the store has committed.
+func (c *Catalog) noteVisibleCommits() {
+	for _, t := range c.pending {
+		if !t.hasNotedEffects && !t.outcomeUnknown && c.Store.Outcome(t.ID) == Committed {
+			c.clock++
+			c.noteEffects(t)
+		}
+	}
+}
+
+// noteEffects records that the effects of t are committed at the present clock, unless it has done so before.
+func (c *Catalog) noteEffects(t *Txn) {
+	if t.hasNotedEffects {
+		return
+	}
+	t.hasNotedEffects = true
+	timestamp := c.commitTimestamp(t)
+	for i := range t.accesses {
+		if a := &t.accesses[i]; a.effects != 0 {
+			c.tables[a.name].noteCommit(committedChange{a.change, c.clock, timestamp})
+		}
+	}
+}
+
+// noteCommit records a change, in place of an earlier one that differs only in its time.
+func (e *cacheEntry) noteCommit(ch committedChange) {
+	for i, old := range e.changes {
+		if old.change == ch.change {
+			ch.timestamp = max(ch.timestamp, old.timestamp)
+			e.changes[i] = ch
+			return
+		}
+	}
+	e.changes = append(e.changes, ch)
 }
 
 // SinceOf returns the clock from which the changes of a table are news to a statement that has started at
@@ -148,204 +178,124 @@ func SinceOf(c *Catalog, t *Txn, table *schema.Table, since uint64) uint64 {
 }
 
 // SinceOfWriter is SinceOf for a writer that has waited for the descriptor of its table, and has got the latest one.
-// A TRUNCATE or a LOCK TABLE that it has waited for still conflicts with it.
-func SinceOfWriter(c *Catalog, table string, since uint64) uint64 {
+func SinceOfWriter(c *Catalog) uint64 {
 	c.resolveCommitted()
-	if c.isInvalidatedByCommitted(&access{name: table, conflicting: claimsTable, since: since}) {
-		return since
-	}
+	c.noteVisibleCommits()
 	return c.clock
 }
 
-// HasMoved reports whether the rows of a table have got new keys since a catalog clock, as by RENAME TO.
-func HasMoved(c *Catalog, table string, since uint64) bool {
-	return c.hasChanged(table, MovesRows, since)
+// HasChanged reports whether a transaction with one of the effects on a table has committed since a catalog clock.
+func HasChanged(c *Catalog, table string, effects Effects, since uint64) bool {
+	isNewer := func(ch committedChange) bool { return ch.at > since && ch.effects&effects != 0 }
+	if cached := c.tables[table]; cached != nil && slices.ContainsFunc(cached.changes, isNewer) {
+		return true
+	}
+	return slices.ContainsFunc(c.pending, func(t *Txn) bool {
+		return !t.hasNotedEffects && HasEffect(t, table, effects) && c.Store.Outcome(t.ID) == Committed
+	})
 }
 
-// HasConverted reports whether a schema change that has committed since a catalog clock has changed values of
-// some columns, where nil stands for all.
-func HasConverted(c *Catalog, table string, columns []string, since uint64) bool {
-	a := &access{name: table, change: Change{Columns: columns}, conflicting: ChangesText, since: since}
-	hasCommitted := func(t *Txn) bool { return a.isInvalidatedByTxn(t) && c.Store.Outcome(t.ID) == Committed }
-	return c.isInvalidatedByCommitted(a) || slices.ContainsFunc(c.pending, hasCommitted)
-}
-
-// HasNewRows reports whether rows have been inserted into a table since a catalog clock, or are being committed.
-func HasNewRows(c *Catalog, table string, since uint64) bool {
-	return c.hasChanged(table, InsertsRows, since)
-}
-
-// HasLostRows reports whether a table has been truncated or dropped since a catalog clock.
-func HasLostRows(c *Catalog, table string, since uint64) bool {
-	return c.isInvalidatedByCommitted(&access{name: table, conflicting: RemovesRows, since: since})
-}
-
-// HasSameText reports whether a table still has the rows that it had at a catalog clock, with the same
-// stored text in some columns.
-func HasSameText(c *Catalog, table string, columns []string, since uint64) bool {
-	const changesRows = writesRows | RemovesRows | ChangesText
-	return !c.isInvalidated(&access{name: table, change: Change{Columns: columns}, conflicting: changesRows, since: since})
-}
-
-// HasSameKeys reports whether no schema change has given rows new keys, or removed index entries, since a
-// catalog clock.
-func HasSameKeys(c *Catalog, table string, since uint64) bool {
-	return !c.hasChanged(table, MovesRows|RemovesEntries, since)
+// HasKeyChanged reports whether a transaction with the effect ChangesKey has committed after the clock
+// since, or is committing.
+func (c *Catalog) HasKeyChanged(table string, since uint64) bool {
+	return c.conflictsOf(&access{name: table, conflicting: ChangesKey, since: since}) != 0
 }
 
 // HasEffect reports whether t has one of the effects on a table.
-func HasEffect(t *Txn, table string, effects Effects) bool { return t.effectsOn(table)&effects != 0 }
-
-func (t *Txn) effectsOn(table string) (effects Effects) {
+func HasEffect(t *Txn, table string, effects Effects) bool {
 	for i := range t.accesses {
-		if a := &t.accesses[i]; a.name == table {
-			effects |= a.change.Effects
+		if a := &t.accesses[i]; a.effects&effects != 0 && a.name == table {
+			return true
 		}
 	}
-	return effects
+	return false
 }
 
-// noteCommit records a change, in place of an earlier one that differs only in its clock.
-func (e *cacheEntry) noteCommit(ch committedChange) {
-	for i, old := range e.changes {
-		if old.Effects == ch.Effects && slices.Equal(old.Columns, ch.Columns) {
-			e.changes[i] = ch
-			return
-		}
+// conflictsWith returns the effects of a concurrent change of the same table that conflict with a.
+func (a *access) conflictsWith(other change) Effects {
+	if other.isLocked {
+		return other.effects & a.conflicting &^ a.ordered
 	}
-	e.changes = append(e.changes, ch)
+	return other.effects & a.conflicting
 }
 
-// isInvalidatedBy reports whether an access of another transaction may invalidate a.
-func (a *access) isInvalidatedBy(other *access) bool {
-	return other.change.has(a.conflicting, a.change.Columns) && other.name == a.name
-}
-
-// isInvalidated reports whether a is invalidated by a transaction that has committed after its snapshot, or
-// is committing.
-func (c *Catalog) isInvalidated(a *access) bool {
-	return c.isInvalidatedByCommitted(a) || slices.ContainsFunc(c.pending, a.isInvalidatedByTxn)
-}
-
-func (c *Catalog) isInvalidatedByCommitted(a *access) bool {
+// conflictsOf returns the effects of the transactions that conflict with a, and have committed after its snapshot
+// or are committing.
+func (c *Catalog) conflictsOf(a *access) (found Effects) {
 	cached := c.tables[a.name]
-	for i := 0; cached != nil && i < len(cached.changes); i++ {
-		if ch := &cached.changes[i]; ch.at > a.since && ch.has(a.conflicting, a.change.Columns) {
-			return true
+	if a.conflicting == 0 || cached == nil {
+		return 0
+	}
+	for _, ch := range cached.changes {
+		if ch.at > a.since {
+			found |= a.conflictsWith(ch.change)
 		}
 	}
-	return false
-}
-
-func (a *access) isInvalidatedByTxn(t *Txn) bool {
-	for i := range t.accesses {
-		if a.isInvalidatedBy(&t.accesses[i]) {
-			return true
-		}
-	}
-	return false
-}
-
-// hasChanged reports whether a transaction that has committed after the clock since, or is committing,
-// has one of the effects on a table.
-func (c *Catalog) hasChanged(table string, effects Effects, since uint64) bool {
-	return c.isInvalidated(&access{name: table, conflicting: effects, since: since})
-}
-
-// mayConflict reports whether a concurrent transaction has committed, or is committing, an access to
-// the same table whose effects conflict with those of a. It leaves out the cases of certainlyConflicts.
-func (c *Catalog) mayConflict(a *access) bool {
-	// In conclave's dialect, a schema change meets a table lock only in its COMMIT, after it has been checked.
-	if a.isLocked && a.kind == rowWrite {
-		return c.invalidatesPending(a)
-	}
-	if a.change.Effects == MissesChildren {
-		return true
-	}
-	if a.isLocked || a.change.Effects == 0 {
-		return c.hasReplacedKeys && a.change.Effects == ReferencesRows && c.hasChanged(a.name, ReplacesKey, a.since)
-	}
-	return (a.change.Effects&independentOfData == 0 && c.isInvalidated(a)) || c.invalidatesPending(a)
-}
-
-// certainlyConflicts reports whether a has a conflict that holds whatever the data: that between a writer
-// of rows and a transaction that claims or drops their table, or changes its descriptor.
-func (c *Catalog) certainlyConflicts(a *access) bool {
-	switch {
-	case a.change.Effects&RepeatsValues != 0:
-		return true
-	// In conclave's dialect, a change that writes no descriptor does not wait for a table lock.
-	case a.isLocked && a.conflicting&ReplacesSequence != 0:
-		return c.hasChanged(a.name, ReplacesSequence, a.since)
-	case a.isLocked || a.change.Effects&independentOfData == 0:
-		return false
-	case c.isInvalidated(a):
-		return true
-	case a.kind != rowWrite:
-		return false
-	}
-	// Rows stay valid under a schema that has been written again with the same text.
-	cached, next := c.tables[a.name], c.committing(schemaWrite, a.name)
-	return (cached.schemaChangedAt > a.since && !sameSchema(cached.table, a.table)) ||
-		(next != nil && !sameSchema(next.table, a.table))
-}
-
-// invalidatesPending reports whether a would invalidate a transaction whose COMMIT is in flight. That one
-// has passed its check, but may be waiting for a lock, and so commit later. A prepared transaction has
-// its intents, and comes first.
-func (c *Catalog) invalidatesPending(a *access) bool {
-	for _, pending := range c.pending {
-		for i := 0; i < len(pending.accesses) && !pending.outcomeUnknown; i++ {
-			if other := &pending.accesses[i]; !other.isLocked && other.isInvalidatedBy(a) {
-				return true
+	for _, t := range c.pending {
+		for i := 0; i < len(t.accesses) && !t.hasNotedEffects; i++ {
+			other := &t.accesses[i]
+			if effects := a.conflictsWith(other.change); effects != 0 && other.name == a.name {
+				found |= effects
 			}
 		}
 	}
-	return false
+	return found
 }
 
-// CheckTable is called when t has found a key that is no row of a table. It returns a conflict if t has
-// written that table or its schema, and a concurrent transaction has written it too, or if a skewed clock may have
-// hidden a schema change from t.
-func CheckTable(c *Catalog, t *Txn, table string) error {
-	for i := range t.accesses {
-		a := &t.accesses[i]
-		if a.name != table {
-			continue
-		}
-		isOverwritten := a.kind == schemaWrite && c.hasChanged(table, writesSchema, a.since)
-		if isOverwritten || c.certainlyConflicts(a) || c.mayConflict(a) {
-			return c.conflictError(a)
-		}
+// checkAccess fails if a conflicts with a concurrent transaction.
+func (c *Catalog) checkAccess(a *access) error {
+	if others := c.conflictsOf(a); others != 0 {
+		return c.conflictError(a, others)
 	}
-	if c.mayMissSchemaChange(t, table) {
+	if c.missesEarlierCommit(a) {
 		return skewError()
 	}
 	return nil
 }
 
-// conflictError returns the error of a transaction whose access a conflicts.
-func (c *Catalog) conflictError(a *access) error {
-	format := "another transaction changed %s, or referenced it, while this one was changing the table."
+// CheckTable is called when t has found a key that is no row of a table. It returns a conflict if t has
+// written that table or its schema, and a concurrent transaction has written it too, or if a skewed clock has
+// hidden a schema change from t.
+func CheckTable(c *Catalog, t *Txn, table string) error {
+	for i := range t.accesses {
+		if a := &t.accesses[i]; a.name == table {
+			if err := c.checkAccess(a); err != nil {
+				return err
+			}
+		}
+	}
+	if c.missesSchemaChange(t, table) {
+		return skewError()
+	}
+	return nil
+}
+
+// conflictError returns the error of a transaction whose access a conflicts with the effects of others.
+func (c *Catalog) conflictError(a *access, others Effects) error {
 	object := cmp.Or(c.lookCommitted(a.name), a.table)
-	isObjectChange := a.kind == schemaWrite && object != nil && !object.IsTable()
+	isTable := object == nil || object.IsTable()
+	var format string
 	switch {
-	// A statement that makes an object depend on a type or a schema has the effect writesRows on that.
-	case isObjectChange && c.hasChanged(a.name, writesRows, a.since):
-		format = "another transaction began to use the " + object.Noun() + " %s while this one was altering or dropping it."
-	case isObjectChange:
-		format = "another transaction changed the " + object.Noun() + " %s while this one was altering or dropping it."
-	case c.overlapsValidation(a):
-	case a.change.Effects == MissesChildren:
-		format = "another transaction added or changed a foreign key that references a row of %s that this one removes."
-	case a.kind == rowWrite && !a.table.IsTable():
+	case !isTable && a.kind == rowWrite:
 		format = "another transaction dropped or altered %s while this one was using it."
+	case !isTable && others == WritesRows:
+		format = "another transaction began to use the " + object.Noun() + " %s while this one was altering or dropping it."
+	case !isTable:
+		format = "another transaction changed the " + object.Noun() + " %s while this one was altering or dropping it."
+	case a.effects == 0 && others != WritesRows:
+		format = "another transaction truncated, dropped or altered %s after this one had checked a foreign key there."
+	case a.effects == ChangesLink:
+		format = "another transaction wrote, changed or locked %s while this one was changing or locking a table that a " +
+			"foreign key links to it."
+	case others == ChangesLink:
+		format = "another transaction changed or locked a table that a foreign key links to %s, which this one has " +
+			"written, changed or locked."
 	case a.kind == rowWrite:
 		format = "another transaction dropped, altered or locked %s while this one was writing its rows."
-	case a.change.Effects == ReferencesRows || a.change.Effects == ReferencesKey:
-		format = "another transaction truncated, dropped or altered %s while this one was referencing it."
-	case c.hasChanged(a.name, a.conflicting&(writesRows|UpdatesRows), a.since):
+	case others&WritesRows != 0:
 		format = "another transaction wrote rows of %s that this change of the table did not see."
+	default:
+		format = "another transaction changed or locked %s while this one was changing or locking it."
 	}
 	name := FormatStored(c, a.name)
 	if object.Is(parse.ClassSchema) {

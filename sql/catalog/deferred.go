@@ -26,15 +26,6 @@ func AsParentRemoval(d Deferred) Deferred {
 // IsParentRemoval reports whether d comes from AsParentRemoval.
 func IsParentRemoval(d Deferred) bool { return d.removesParent }
 
-// RanDeferred records that t has run a check with the latest schema of its table. The removal of a parent does not
-// conflict with a change of the child's schema, after which the constraint may have another name. COMMIT then
-// validates the children.
-func RanDeferred(c *Catalog, t *Txn, d Deferred) {
-	if d.removesParent && c.hasChanged(d.Table, writesSchema, t.beganAt) {
-		Changed(c, t, d.Changed, Change{Effects: MissesChildren}, t.beganAt, false)
-	}
-}
-
 // ID identifies the constraint among those of all tables.
 func (d Deferred) ID() string { return d.Table + "\x00" + d.Constraint }
 

@@ -44,9 +44,7 @@ func (c *Catalog) checkDependencies(t *Txn) error {
 		return err
 	}
 	for _, other := range c.pending {
-		if !c.cannotBothCommit(t, other) {
-			others.apply(other)
-		}
+		others.apply(other)
 	}
 	return cmp.Or(others.checkWith(t), c.checkNames(others, t))
 }
@@ -85,8 +83,9 @@ func (c *Catalog) hasConcurrentSchemaChange(t *Txn) bool {
 	if first < 0 {
 		return false
 	}
-	for name, cached := range c.tables {
-		if cached.schemaChangedAt > t.accesses[first].since || c.mayMissSchemaChange(t, name) {
+	// With timestamps from clocks, a snapshot can also lack an earlier commit.
+	for _, cached := range c.tables {
+		if cached.schemaChangedAt > t.accesses[first].since || UsesClocks(c) {
 			return true
 		}
 	}

@@ -12,8 +12,6 @@ type Previewer interface {
 	Preview(from, to string, txns []uint64) (map[string]string, error)
 	// WrittenKeys returns the sorted keys in [from, to) that a transaction writes or deletes. It sends no request.
 	WrittenKeys(from, to string, txn uint64) []string
-	// WouldRefuse reports whether the store would certainly refuse one of the transactions, or their order.
-	WouldRefuse(txns []uint64) bool
 }
 
 // PreviewError returns the error of a COMMIT whose Preview of some data has failed with err. A shared store

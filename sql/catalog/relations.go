@@ -24,7 +24,7 @@ func TookName(t *Txn, name NewName) {
 	if name.IsAmongIndexes {
 		kind = indexNamed
 	}
-	t.accesses = append(t.accesses, access{kind: kind, name: name.Stored, isLocked: true})
+	t.accesses = append(t.accesses, access{kind: kind, name: name.Stored})
 }
 
 // checkNames fails if t still uses a NewName, and so does an object that t has not written.

@@ -33,7 +33,7 @@ func (t *Txn) HasRemoved(key string) bool { return t.removed[key] }
 
 // Replaced records that t has inserted rows whose keys it had removed.
 func (t *Txn) Replaced(keys []string) {
-	t.accesses = append(t.accesses, access{kind: rowsReplaced, keys: &keys, isLocked: true})
+	t.accesses = append(t.accesses, access{kind: rowsReplaced, keys: &keys})
 }
 
 // addReplacement is called when t starts to commit.

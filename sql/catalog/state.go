@@ -16,25 +16,13 @@ func (c *Catalog) State(t *Txn) string {
 	var b strings.Builder
 	fmt.Fprintln(&b, c.Random, c.hasObjects, t.locks, t.tablesRead, t.drawn, t.deferrals, t.counters)
 	fmt.Fprintln(&b, t.changedRows, t.lockedParents, t.removed, t.hasRolledBackCounters,
-		t.hasForgottenLocks, t.hasDrawn, t.sources, t.lockedCounters)
-	if t.rowFunctions != nil && t.rowFunctions.tables != nil {
-		fmt.Fprintln(&b, t.rowFunctions.tables, t.rowFunctions.len())
-	}
+		t.hasForgottenLocks, t.lockedCounters)
 	for _, key := range slices.Sorted(maps.Keys(c.rowIDs)) {
 		fmt.Fprintln(&b, key, *c.rowIDs[key])
 	}
-	var skipped []string
-	for key, state := range c.counters {
-		if state.floor != 0 || state.gap != (gap{}) {
-			skipped = append(skipped, fmt.Sprintln(key, state.floor, state.gap))
-		}
-	}
-	slices.Sort(skipped)
-	fmt.Fprintln(&b, skipped)
 	for _, name := range slices.Sorted(maps.Keys(c.tables)) {
 		e := c.tables[name]
 		fmt.Fprintln(&b, name, e.table != nil, e.stale, e.damaged, e.renamedTo)
-		fmt.Fprintln(&b, e.owner.firstName, e.formerOwnerDroppedAt > t.beganAt)
 		fmt.Fprintln(&b, e.schemaChangedAt > t.beganAt, c.recentChanges(name, t.beganAt))
 	}
 	for _, l := range c.exclusive {
@@ -48,25 +36,7 @@ func (c *Catalog) State(t *Txn) string {
 		if a.kind == rowsReplaced {
 			fmt.Fprintln(&b, a.keys)
 		}
-		if r := a.rewrite; r != nil {
-			fmt.Fprintln(&b, r.Kind, r.Rows, r.NewKeys, r.ReplacesSequence, r.FoundKeys)
-		}
-		if o := a.original; o != nil {
-			fmt.Fprintln(&b, o.Part, o.IsRemovedWithRows)
-			for _, set := range o.ReadSets {
-				fmt.Fprintln(&b, set.Reads, set.NumStored, set.NumDeleted, set.IsErased)
-			}
-		}
-		if k := a.continuation; k != nil {
-			fmt.Fprintln(&b, k.seen, k.own, k.others)
-		}
-		if a.position != nil {
-			fmt.Fprintln(&b, a.position.count)
-		}
-		if a.change.Effects&drawsValues != 0 {
-			fmt.Fprintln(&b, c.hasChanged(a.name, ReplacesSequence, t.firstDrawAt))
-		}
-		fmt.Fprintln(&b, c.certainlyConflicts(&a), c.mayConflict(&a), c.overlapsValidation(&a), a.id != nil)
+		fmt.Fprintln(&b, a.conflicting, a.ordered, a.count, c.conflictsOf(&a))
 	}
 	return b.String()
 }
@@ -76,7 +46,7 @@ func (c *Catalog) State(t *Txn) string {
 func (c *Catalog) recentChanges(table string, since uint64) (list []string) {
 	for _, ch := range c.tables[table].changes {
 		if ch.at > since {
-			list = append(list, fmt.Sprint("committed", ch.Change))
+			list = append(list, fmt.Sprint("committed", ch.change))
 		}
 	}
 	for _, t := range c.pending {

@@ -24,11 +24,7 @@ func TestStateCoversEveryField(t *testing.T) {
 		"damaged":               func() { c.entry("t").damaged = true },
 		"changes":               func() { c.entry("t").noteCommit(committedChange{at: 1}) },
 		"schemaChangedAt":       func() { c.entry("t").schemaChangedAt++ },
-		"owner":                 func() { c.entry("t").owner.firstName = "u" },
-		"formerOwnerDroppedAt":  func() { c.entry("t").formerOwnerDroppedAt++ },
 		"lockedCounters":        func() { txn.lockedCounters = set },
-		"sources":               func() { txn.sources = set },
-		"rowFunctions":          func() { txn.rowFunctions = &rowFunctions{tables: set} },
 		"locks":                 func() { txn.locks = []tableLock{{name: "t"}} },
 		"tablesRead":            func() { txn.tablesRead = []string{"t"} },
 		"drawn":                 func() { txn.drawn = []string{"t"} },
@@ -40,22 +36,21 @@ func TestStateCoversEveryField(t *testing.T) {
 		"counters":              func() { txn.counters = []Counter{{Key: "k"}} },
 		"hasRolledBackCounters": func() { txn.hasRolledBackCounters = true },
 		"hasForgottenLocks":     func() { txn.hasForgottenLocks = true },
-		"hasDrawn":              func() { txn.hasDrawn = true },
 
 		// These are the same throughout a search, or are options of the engine's transaction.
 		"Store": nil, "Shared": nil, "Lockless": nil, "Options": nil, "Own": nil,
 		// These count only in comparisons. States have no time.
-		"clock": nil, "beganAt": nil, "firstDrawAt": nil, "replacements": nil, "ID": nil, "Start": nil,
+		"clock": nil, "beganAt": nil, "replacements": nil, "ID": nil, "Start": nil,
 		// The cluster's state has the descriptor, and the client's results have the outcome.
-		"table": nil, "outcomeUnknown": nil,
+		"table": nil, "outcomeUnknown": nil, "hasNotedEffects": nil,
 		// These follow from the statements that have run, and from their reads and commits in the history.
-		"watchers": nil, "functions": nil, "sharesFunctionsUntil": nil,
+		"watchers": nil, "drafts": nil,
 		// These only save work.
-		"parsed": nil, "mayHaveInvalidRows": nil, "hasValidatedParents": nil, "hasReplacedKeys": nil,
+		"parsed": nil, "plainKeys": nil, "mayHaveInvalidRows": nil,
 		// The model checker needs the timestamp oracle, with which these are not used.
-		"timestamps": nil, "committedBy": nil,
+		"timestamps": nil, "CommitTS": nil, "snapshotTS": nil,
 		// This only gives access to the cluster's state.
-		"validator": nil,
+		"childChecker": nil,
 	}
 	for _, v := range []any{Catalog{}, cacheEntry{}, Txn{}} {
 		for _, field := range reflect.VisibleFields(reflect.TypeOf(v)) {

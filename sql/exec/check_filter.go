@@ -71,12 +71,6 @@ func (r *Executor) newPredicate(relation *bind.Relation, terms []*bind.Expr) *pr
 	return p
 }
 
-// predicateOnRow returns the predicate of those terms that depend only on a row of the relation.
-func (r *Executor) predicateOnRow(relation *bind.Relation, terms []*bind.Expr) *predicate {
-	needsMore := func(e *bind.Expr) bool { return !isFunctionOfRow(e, relation.Range) }
-	return r.newPredicate(relation, slices.DeleteFunc(slices.Clone(terms), needsMore))
-}
-
 // needsRun reports whether e cannot be evaluated after its statement has ended.
 func needsRun(e *bind.Expr) bool {
 	return e.Query != nil || e.IsVolatile() || slices.ContainsFunc(e.Args, needsRun)

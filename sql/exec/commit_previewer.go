@@ -5,12 +5,11 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/engine/view"
 	"conclave/sql/catalog"
 	"conclave/sql/schema"
 )
 
-// previewer returns the source of the data that COMMIT validates. It returns nil if the store offers none.
+// previewer returns the source of the data that a commit would leave. It returns nil if the store offers none.
 func (j *Job) previewer() catalog.Previewer {
 	if j.Simulated != nil {
 		return clusterPreviewer{j.Simulated}
@@ -53,41 +52,11 @@ func (p clusterPreviewer) WrittenKeys(from, to string, txn uint64) []string {
 	return p.cluster.Tooling().WrittenKeys(txn, from, to)
 }
 
-// StartTS implements catalog.Timestamps.
-func (p clusterPreviewer) StartTS(txn uint64) uint64 {
-	return p.cluster.Tooling().StartTS(txn)
-}
+// SnapshotTS implements catalog.Timestamps.
+func (p clusterPreviewer) SnapshotTS(txn uint64) uint64 { return p.cluster.Tooling().SnapshotTS(txn) }
 
-// LastTS implements catalog.Timestamps.
-func (p clusterPreviewer) LastTS() uint64 { return p.cluster.LastTS() }
-
-// AreSkewed implements catalog.Timestamps.
-func (p clusterPreviewer) AreSkewed() bool {
-	source, clocks := p.cluster.Clocks()
-	byOffset := func(a, b view.Clock) int { return cmp.Compare(a.Offset, b.Offset) }
-	skew := slices.MaxFunc(clocks, byOffset).Offset - slices.MinFunc(clocks, byOffset).Offset
-	if source == engine.LocalClocks {
-		return skew > 0
-	}
-	return skew > p.cluster.Tooling().MaxOffset()
-}
-
-// WouldRefuse implements catalog.Previewer.
-func (p clusterPreviewer) WouldRefuse(txns []uint64) bool {
-	for i, t := range txns {
-		if slices.ContainsFunc(txns[i+1:], func(later uint64) bool { return p.mustFollow(t, later) }) {
-			return true
-		}
-	}
-	return p.cluster.Tooling().WouldRefuse(txns)
-}
-
-// mustFollow reports whether t waits for a lock of holder, and so cannot commit first.
-func (p clusterPreviewer) mustFollow(t, holder uint64) bool {
-	for _, wait := range p.cluster.Tooling().WaitsOf(t) {
-		if slices.ContainsFunc(wait.Holders, func(h view.Holder) bool { return h.Txn == holder }) {
-			return true
-		}
-	}
-	return false
+// CommitTS implements catalog.Timestamps.
+func (p clusterPreviewer) CommitTS(txn uint64) uint64 {
+	status, _ := p.cluster.Status(txn) // a transaction that is forgotten has no timestamp
+	return cmp.Or(status.CommitTS, p.cluster.LastTS())
 }

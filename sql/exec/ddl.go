@@ -35,6 +35,10 @@ type definer struct {
 	sequenceUsers []*schema.Table
 	// freeNames has the new names that the statement has found free.
 	freeNames []catalog.NewName
+	// lockedTables has the tables of LOCK TABLE.
+	lockedTables []*schema.Table
+	// resumed has the counters that ALTER SEQUENCE has read, by key.
+	resumed map[string]bool
 	// remarks has sentences that follow the summary.
 	remarks []string
 }
@@ -58,21 +62,8 @@ type edit struct {
 	follows       bool                  // it only follows the change of a type or a sequence
 	movedFrom     *schema.Table         // for a renamed table, its former schema; before is nil
 
-	// hasRows is set once the migrator has visited a row of the table.
-	hasRows bool
-	// oldRows has the rows that the rewrite has read, if another transaction can change them unnoticed.
-	oldRows []types.Row
-	// function is what the rewrite makes of a row. It is nil until rewriteFunction is called.
-	function *rowWrite
-	// changedColumns has the names of the columns in which the rewrite has changed a value.
-	changedColumns []string
-	// nulledColumns has those of them in which it has changed a value to NULL.
-	nulledColumns []string
-	// respelledColumns has those of them in which the stored text of a value has changed.
-	respelledColumns []string
-	// ownKeys has the sorted keys of rows that the transaction has written before the statement, if the
-	// store does not check the writes of a rewrite.
-	ownKeys []string
+	// isOtherSide is set if the statement edits the table only because a foreign key links it to another.
+	isOtherSide bool
 	// replacesKey is set if the edit replaces a referenced column, and leaves the check of the children to COMMIT.
 	replacesKey bool
 	// detached is the sequence of a column that the edit creates as an object.
@@ -87,14 +78,6 @@ func (e *edit) source() *schema.Table { return cmp.Or(e.before, e.movedFrom) }
 // copiesDatabase reports whether the edit is part of CREATE DATABASE with a template.
 func (e *edit) copiesDatabase() bool {
 	return e.movedFrom != nil && e.movedFrom.Database() != e.after.Database()
-}
-
-// formerName returns the name that a renamed table has had, or "".
-func (e *edit) formerName() string {
-	if e.movedFrom == nil {
-		return ""
-	}
-	return e.movedFrom.Name
 }
 
 // edit is editObject for a table.
@@ -159,9 +142,6 @@ func define(r *Executor) {
 		deferrer{r}.setConstraints()
 		return
 	}
-	if r.Statement.Kind == parse.AlterTable && r.hasStatementSnapshots() && !r.usesTableLocks() {
-		catalog.BeginRewrite(r.Catalog)
-	}
 	r.ddl = &definer{Executor: r}
 	r.ddl.define()
 }
@@ -221,7 +201,9 @@ func (d *definer) seal() {
 		d.rejectPending(pending, d.edits[i])
 		d.followDependencies(d.edits[i])
 	}
+	numOwnEdits := len(d.edits)
 	for i := 0; i < len(d.edits) && !d.halted; i++ {
+		d.edits[i].isOtherSide = i >= numOwnEdits
 		d.linkParents(d.edits[i])
 		d.checkChildren(d.edits[i])
 	}
@@ -243,7 +225,8 @@ func (d *definer) seal() {
 	}
 }
 
-// resetSequences starts a counter for each sequence that is new, restarts or is renamed.
+// resetSequences starts a counter for each sequence that is new or restarts, and for the row numbers of a
+// renamed table.
 func (d *definer) resetSequences(e *edit) {
 	t := e.after
 	for i := range t.Columns {
@@ -257,6 +240,7 @@ func (d *definer) resetSequences(e *edit) {
 		if old := e.sourceOf(col); old >= 0 && !restarts {
 			key := e.source().SequenceKey(&e.source().Columns[old])
 			if key == t.SequenceKey(col) {
+				d.reserveCounter(t, col)
 				continue
 			}
 			if d.Txn.CanWriteCounter(key) { // no value must be drawn after the read
@@ -266,7 +250,7 @@ func (d *definer) resetSequences(e *edit) {
 		}
 		// Values are drawn in separate transactions. If this one has drawn some, its own write of
 		// the counter would conflict with them, so the sequence moves to a new key: the next epoch.
-		for !d.Txn.CanWriteCounter(t.SequenceKey(col)) && !col.Hidden {
+		for !d.mayWriteCounter(t, col) && !col.Hidden {
 			editSequence(col, func(s *schema.Sequence) { s.Epoch++ })
 			t.Seal("")
 		}
@@ -438,6 +422,7 @@ func (d *definer) checkNamedObjects() {
 
 // record reports the finished statement to the catalog.
 func (d *definer) record() {
+	d.useClocks()
 	catalog.FollowConstraints(d.Txn, d.follow)
 	for _, e := range d.edits {
 		if e.changesDescriptor() {
@@ -455,12 +440,11 @@ func (d *definer) record() {
 		if e.addedLabel != nil {
 			d.Txn.AddedLabel(e.name, *e.addedLabel)
 		}
-		d.recordRemoval(e)
-		if e.truncates {
-			d.Catalog.Claimed(d.Txn, e.name, d.since)
+		d.recordEffects(e)
+		if e.replacesKey {
+			catalog.ReplacedKey(d.Catalog, d.Txn, e.name, childChecker{d.previewer()})
 		}
 	}
-	d.recordEffects()
 	for _, name := range d.freeNames {
 		catalog.TookName(d.Txn, name)
 	}
@@ -469,11 +453,10 @@ func (d *definer) record() {
 	}
 	for _, key := range d.migrator.resetKeys {
 		d.Catalog.ResetCounterTo(d.Txn, key, *d.counters[key])
-		catalog.SetOrigin(d.Txn, d.sequences.origins[key])
 	}
-	if st := d.Statement; d.IsLockTable() && !st.Share && !d.Env.Postgres {
-		for _, name := range st.Names {
-			d.Catalog.Claimed(d.Txn, d.names().locate(name), d.since)
+	if d.IsLockTable() && !d.Statement.Share && !d.Env.Postgres {
+		for _, t := range d.lockedTables {
+			d.recordTableLock(t)
 		}
 	}
 }

@@ -399,7 +399,6 @@ func (d *definer) checkChildren(e *edit) {
 			child = edited.after
 		}
 		if child == nil {
-			d.failIfChildMoved(e)
 			continue
 		}
 		for _, fk := range slices.Clone(child.ForeignKeys) {
@@ -438,6 +437,7 @@ func (d *definer) recheckChild(e *edit, child string, fk *schema.ForeignKey) {
 	case !isConverted && !e.replacesAny(fk):
 	case !isConverted && d.previewer() != nil:
 		e.replacesKey = true
+		d.edit(child) // keeps its writers out until then
 	case d.edit(child) != nil:
 		d.edit(child).validates = true
 	}
@@ -463,4 +463,26 @@ func (d *definer) isOldKey(child *schema.Table, fk *schema.ForeignKey) bool {
 func (d *definer) cascades() bool {
 	return d.Statement.Cascade ||
 		slices.ContainsFunc(d.Statement.Actions, func(a parse.Action) bool { return a.Cascade })
+}
+
+func namesOf(t *schema.Table, columns []int) (names []string) {
+	for _, c := range columns {
+		names = append(names, t.Columns[c].Name)
+	}
+	return names
+}
+
+// droppedKeyColumns returns the columns of the keys that a foreign key could reference before the edit,
+// but cannot reference in the same way afterwards.
+func (e *edit) droppedKeyColumns() (names []string) {
+	for _, i := range e.before.AllIndexes() {
+		if !i.IsKey() {
+			continue
+		}
+		columns, areKept := sameColumns(e.before, e.after, i.Columns)
+		if !areKept || e.after.UniqueOn(columns) == nil {
+			names = append(names, namesOf(e.before, i.Columns)...)
+		}
+	}
+	return names
 }

@@ -3,7 +3,6 @@ package exec
 import (
 	"maps"
 	"slices"
-	"strconv"
 
 	"conclave/engine"
 	"conclave/engine/errcode"
@@ -132,10 +131,7 @@ func (m *migrator) run() {
 		m.ddl.setTable(e.name, e.after)
 	}
 	for _, key := range slices.Sorted(maps.Keys(m.ddl.counters)) {
-		n := *m.ddl.counters[key]
-		// Store each counter, or delete it if no value was drawn.
-		m.ddl.writes = append(m.ddl.writes, write{key: key, new: strconv.FormatInt(n, 10), existed: n == 0,
-			exists: n != 0, unchecked: true})
+		m.ddl.writes = append(m.ddl.writes, m.ddl.counterWrite(key))
 		m.resetKeys = append(m.resetKeys, key)
 	}
 	if st := m.ddl.Statement; st != nil && st.Kind == parse.CreateIndex && m.ddl.edits != nil {
@@ -213,7 +209,10 @@ func (m *migrator) visitRows(e *edit) {
 		if m.ddl.halted {
 			return
 		}
-		m.ddl.noteRow(e, m.oldRow, c.after)
+		// The search for the latest children of a removed parent must not find the row as it was.
+		if e.converted != nil && old.ForeignKeys != nil && !m.ddl.hasStatementSnapshots() {
+			m.ddl.Txn.ChangedRow(old.RowKey(m.oldRow))
+		}
 		m.visited, m.oldRow = m.visited+1, nil
 		// The limit on a statement's memory would bar any change of a large table. So only what a row
 		// needs beyond its present size counts.
@@ -307,7 +306,7 @@ func (m *migrator) writeDescriptor(e *edit) {
 			})
 		})
 		// migrate deletes a counter that is zero.
-		if !isUsed && m.ddl.Txn.CanWriteCounter(key) {
+		if !isUsed && m.ddl.mayWriteCounter(e.before, col) {
 			m.ddl.counters[key] = new(int64)
 		}
 	}

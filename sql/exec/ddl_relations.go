@@ -48,18 +48,13 @@ func editSequence(col *schema.Column, change func(*schema.Sequence)) {
 	}
 }
 
-// nameRelations settles the names and counters that the edits add. A shared store is not searched.
+// nameRelations settles the names and counters that the edits add.
 func (d *definer) nameRelations() {
 	addsNoName := d.Statement != nil && (d.Statement.Kind == parse.Truncate || d.Statement.Kind == parse.DropTable)
-	if d.Catalog.Shared || d.halted || len(d.edits) == 0 || addsNoName {
+	if d.halted || len(d.edits) == 0 || addsNoName {
 		return
 	}
-	others := namespace{map[string]bool{}, map[string]bool{}}
-	for _, t := range d.allObjects() {
-		if d.find(t.Name) == nil && t.Database() == d.Env.Database && d.sharesPrefix(t) {
-			others.add(t)
-		}
-	}
+	others := d.otherNames()
 	for _, e := range d.edits {
 		// A detached sequence keeps the name and the counter that it had.
 		if e.detached.table != nil {
@@ -73,6 +68,9 @@ func (d *definer) nameRelations() {
 			continue
 		}
 		d.placeCounters(e, others)
+		if d.Catalog.Shared {
+			continue
+		}
 		if e.after.IsTable() {
 			d.fitGeneratedNames(e, others)
 			d.numberSequences(e, others)
@@ -96,14 +94,28 @@ func (d *definer) nameRelations() {
 	}
 }
 
+// otherNames returns what the objects without an edit have taken. A shared store is not searched.
+func (d *definer) otherNames() namespace {
+	others := namespace{map[string]bool{}, map[string]bool{}}
+	if d.Catalog.Shared {
+		return others
+	}
+	for _, t := range d.allObjects() {
+		if d.find(t.Name) == nil && t.Database() == d.Env.Database && d.sharesPrefix(t) {
+			others.add(t)
+		}
+	}
+	return others
+}
+
 // sharesPrefix reports whether the edits can collide with t. A counter can be that of another schema.
 func (d *definer) sharesPrefix(t *schema.Table) bool {
 	return slices.ContainsFunc(d.edits, func(e *edit) bool { return e.after != nil && e.after.Prefix == t.Prefix }) ||
 		slices.ContainsFunc(t.Columns, func(c schema.Column) bool { return c.Sequence != nil && c.Sequence.Counter != "" })
 }
 
-// placeCounters lets the sequences of a table or column that is renamed keep their names and
-// counters, so that nextval and setval need not wait. A new one avoids the counters that are kept.
+// placeCounters lets each sequence keep its counter, whatever is renamed, and that of a column also its name. A
+// new sequence avoids the counters that are kept.
 func (d *definer) placeCounters(e *edit, others namespace) {
 	t, source := e.after, e.source()
 	var placed []*schema.Column
@@ -115,9 +127,11 @@ func (d *definer) placeCounters(e *edit, others namespace) {
 		old, isContinued := d.continuedSequence(e, col)
 		switch {
 		case isContinued && source.CounterOf(old.col()) == t.CounterOf(col):
-		case isContinued && t.IsTable():
+		case isContinued:
 			editSequence(col, func(s *schema.Sequence) {
-				s.Name = old.name()
+				if t.IsTable() && !d.Catalog.Shared { // see followRename
+					s.Name = old.name()
+				}
 				s.Counter = source.CounterOf(old.col())
 			})
 		default:
@@ -127,13 +141,14 @@ func (d *definer) placeCounters(e *edit, others namespace) {
 		others.counters[t.CounterOf(col)] = true
 	}
 	for _, col := range placed {
-		others.avoidCounters(t, col)
+		d.avoidCounters(t, col, others)
 	}
 }
 
 // avoidCounters gives the sequence of a column of t a counter that is not taken.
-func (n namespace) avoidCounters(t *schema.Table, col *schema.Column) {
-	for n.counters[t.CounterOf(col)] { // no escaped name ends in %
+func (d *definer) avoidCounters(t *schema.Table, col *schema.Column, others namespace) {
+	isTaken := func(key string) bool { return others.counters[key] || (d.Catalog.Shared && d.storedCount(key) != "") }
+	for isTaken(t.CounterOf(col)) { // no escaped name ends in %
 		editSequence(col, func(s *schema.Sequence) { s.Counter = t.CounterOf(col) + "%" })
 	}
 }

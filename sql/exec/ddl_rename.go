@@ -1,14 +1,10 @@
 package exec
 
 import (
+	"slices"
 	"strings"
 
-	"slices"
-	"strconv"
-
 	"conclave/engine"
-	"conclave/sql/catalog"
-	"conclave/sql/internal/lazymap"
 	"conclave/sql/parse"
 	"conclave/sql/schema"
 	"conclave/sql/sqlerr"
@@ -17,7 +13,7 @@ import (
 )
 
 // RENAME. The names of a table and its columns are part of its keys and values, so renaming one
-// rewrites the rows. On a shared store it also moves the counters of the sequences.
+// rewrites the rows. The sequences keep their counters.
 
 // renameTable turns e into the edit that drops the table, and adds one that creates it again.
 func (d *definer) renameTable(e *edit, name parse.Name) *sqlerr.Error {
@@ -94,29 +90,6 @@ func (d *definer) editReferences(parent, edited *schema.Table, change func(*sche
 			}
 		}
 	}
-}
-
-// latestCount returns the value of a counter. The first call for a key queues its read, which halts
-// the run. Values are drawn outside the transaction, so that read is outside it too.
-func (d *definer) latestCount(key string) int64 {
-	s := &d.sequences
-	n, known := s.read[key]
-	switch {
-	case known || d.halted || d.Inspects():
-	case s.reading != key:
-		d.enqueue(engine.Op{Kind: engine.OpGet, Key: key, Filter: irrelevant{}})
-		s.reading, d.inSideTxn = key, !catalog.AdvancesCounter(d.Txn, key)
-	default:
-		if len(d.pairs) > 0 {
-			n, _ = strconv.ParseInt(d.pairs[0].Value, 10, 64) // like INCR, it holds an integer
-		}
-		lazymap.Set(&s.read, key, n)
-		d.pairs = nil
-	}
-	if floor := catalog.Floor(d.Catalog, d.Txn, key); floor != 0 {
-		return max(n, floor)
-	}
-	return n
 }
 
 func (d *definer) failOccupied(key, table string) {

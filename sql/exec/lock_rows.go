@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/sql/catalog"
 	"conclave/sql/parse"
 	"conclave/sql/plan"
 	"conclave/sql/schema"
@@ -29,12 +28,6 @@ type keyShare struct {
 func (r *Executor) isOutdated(t *schema.Table, row types.Row) bool {
 	return !t.ByColumn && !r.Catalog.Shared && r.Txn.LockOf(t.Name) == 0 &&
 		r.Catalog.Store.Newest(t.RowKey(row)) != t.EncodeValue(row)
-}
-
-// recordKeyChange notes that the statement changes the primary key of a row.
-func (r *Executor) recordKeyChange(t *schema.Table) {
-	r.rowEffects |= catalog.MayChangeKeys
-	r.Catalog.ChangedKey(r.Txn, t.Name)
 }
 
 // adjust is called after the read of a locked row, if that is gone or the lock is FOR KEY SHARE. before

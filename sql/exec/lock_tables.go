@@ -6,6 +6,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/tooling"
 	"conclave/sql/advisory"
+	"conclave/sql/catalog"
 	"conclave/sql/parse"
 	"conclave/sql/sqlerr"
 	"conclave/sql/tablelock"
@@ -118,7 +119,12 @@ func (r *Executor) wouldWaitForKeys(name string) bool {
 // forgetSchemas follows a wait for a table lock, during which the schemas may have changed.
 func (r *Executor) forgetSchemas() {
 	r.since, r.replacements = r.Catalog.Since(r.Txn), r.Catalog.Replacements()
+	// A writer conflicts with no earlier holder of the lock, so only DDL pays for the exact clock.
+	if r.ddl != nil || catalog.UsesClocks(r.Catalog) {
+		r.since = catalog.SinceWait(r.Catalog, r.Txn)
+	}
 	r.loaded = nil
+	r.hasNotedSnapshot = false
 }
 
 // lockForWriting locks a table whose rows the statement writes. It returns false if the run is halted.
@@ -258,9 +264,11 @@ func (d *definer) lockTables() {
 		}
 		// A read of the descriptor would fix the transaction's snapshot.
 		d.isCatalogOnly = d.Env.Postgres && !d.Catalog.Shared
-		if d.table(name.Is) == nil {
+		t := d.table(name.Is)
+		if t == nil {
 			d.fail(d.noTable(typed))
 		}
+		d.lockedTables = append(d.lockedTables, t)
 		d.report("table", name.Is, "locked")
 	}
 }

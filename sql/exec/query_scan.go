@@ -53,7 +53,6 @@ func (r *Executor) openScan(n *plan.Scan) *scan {
 	}
 	s.Scan, s.reader.table, s.reader.index = n, n.Table, n.Index
 	s.reader.slots = n.Range
-	r.noteScan(n)
 	if st := r.Statement; st != nil && st.Kind == parse.Select && !st.HasLocks && !st.Writes() {
 		s.skipUnusedColumns(r)
 	}
@@ -298,9 +297,6 @@ type lock struct {
 	recorders []lockRecorder
 	// picksByOrder is set if a LIMIT or an OFFSET may select rows by their position in the input.
 	picksByOrder bool
-	// numMatched counts the rows that still matched once they were locked. hasLostMatch is set if one did not.
-	numMatched   int
-	hasLostMatch bool
 }
 
 // lockingOf returns the locks that n takes in this transaction, and whether its scan takes them.
@@ -416,13 +412,8 @@ func (l *lock) next(r *Executor) bool {
 		}
 		l.locked, l.recheck = 0, recheck{}
 		if matches {
-			l.numMatched++
 			return true
 		}
-		l.hasLostMatch = l.hasLostMatch || exists
-	}
-	if l.hasLostMatch {
-		l.restartIfOthersMatch(r)
 	}
 	return false
 }
@@ -441,7 +432,7 @@ func (l *lock) lockCurrentRow(r *Executor, rel *bind.Relation) bool {
 			l.adjust(r, t, row, before, exists)
 		}
 		if !exists || !slices.Equal(before, row) {
-			r.restartIfRowsMoved(t)
+			r.restartIfRewritten(t)
 		}
 		if !slices.Equal(before, row) {
 			l.changed = append(l.changed, rowVersion{rel.Range, slices.Clone(before)})

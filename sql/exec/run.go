@@ -29,7 +29,7 @@
 //	lock      table, row and advisory locks, and the recheck of a row after a wait
 //	ddl       schema changes: the new descriptors, and the migration of rows
 //	sequence  draws from sequences, and the DDL on them
-//	commit    what a statement records for COMMIT, and its validation (docs/internals/schema-changes.md)
+//	commit    what a statement records for COMMIT (docs/internals/schema-changes.md)
 //	check     which changes of the rows that a statement has read matter to CHECK
 //	explain   EXPLAIN and TABLES
 package exec

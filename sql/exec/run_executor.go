@@ -48,8 +48,8 @@ type Executor struct {
 	sequences   sequenceState
 	advisory    advisoryState
 	ddl         *definer // nil unless the statement works on whole tables
-	// copying is nil unless the statement stores rows that may still change; see commit_copied_rows.go.
-	copying *copying
+	// hasNotedSnapshot is set by noteSnapshot.
+	hasNotedSnapshot bool
 
 	// inline provides the initial slice storage, so a single-row statement allocates little.
 	inline struct {
@@ -145,9 +145,6 @@ func (r *Executor) nextOp(last *engine.Result) (*engine.Op, error) {
 		if r.isAutocommit() && r.Advisory != nil {
 			r.Advisory.EndTxn()
 		}
-		if r.copying != nil && r.err == nil {
-			r.recordCopies()
-		}
 		return nil, r.err
 	}
 	if r.Poller != nil && r.pollBeforeOp() {
@@ -234,8 +231,8 @@ func (r *Executor) abort(err error) {
 func (r *Executor) handleResult(op *engine.Op, got *engine.Result) {
 	hasYielded := r.hasYielded
 	r.hasYielded = false
-	if r.copying != nil && got.Err == nil {
-		r.noteCopiedRead(op, got)
+	if !r.inSideTxn && (op.Kind == engine.OpGet || op.Kind == engine.OpScan) {
+		r.noteSnapshot()
 	}
 	switch {
 	case r.err != nil: // rolling back to the savepoint
@@ -299,6 +296,7 @@ func (r *Executor) restart() {
 	default:
 		r.start()
 		r.restarts = n
+		r.since = catalog.SinceWait(r.Catalog, r.Txn)
 	}
 }
 
@@ -365,7 +363,6 @@ func (r *Executor) prepare() {
 		r.checkConstants()
 	}
 	r.Columns, r.Tag = r.plan.Query.Columns, commandTags[st.Kind]
-	r.sharesFunctions = r.shouldShareFunctions()
 	r.root, r.step = r.open(r.plan.Root), (*Executor).pull
 }
 

@@ -9,15 +9,13 @@ import (
 	"conclave/sql/catalog"
 	"conclave/sql/schema"
 	"conclave/sql/sqlerr"
-	"conclave/sql/types"
 )
 
 // Under READ COMMITTED and two-phase locking, a statement that has waited reads the latest rows. Unless
 // it has locked their table, a schema change may have committed meanwhile, so that its schema is
 // outdated. That matters only if the change has touched what the statement reads: the primary key, the
 // index, or a column that it needs. The statement then goes on as far as its first write, its end or an
-// error, and starts again. A change that keeps the stored keys and text, as from INT to TEXT, leaves the
-// rows as they were for the old schema, so a reader has the result that it would have had without the wait.
+// error, and starts again.
 
 // allColumns is the bit set of all columns.
 const allColumns = ^uint64(0)
@@ -30,10 +28,6 @@ var noSlots bind.Range
 // that has left nothing in r.pairs needs no column.
 func (r *Executor) checkSchema(t *schema.Table, index *schema.Index, skipped uint64, slots bind.Range) {
 	if len(r.pairs) == 0 {
-		if r.isMigrating(t, index) &&
-			(r.ddl.find(t.Name).changesNothing() || !catalog.HasMoved(r.Catalog, t.Name, r.since)) {
-			return
-		}
 		skipped = allColumns
 	}
 	now, isNewer := r.newerSchema(t)
@@ -48,7 +42,7 @@ func (r *Executor) checkSchema(t *schema.Table, index *schema.Index, skipped uin
 	if !r.hasMisread {
 		r.outdated = t
 	}
-	if !r.canIgnoreChanges(t, now, index, skipped|r.plan.Unused(slots)) {
+	if !canRead(t, now, index, skipped|r.plan.Unused(slots)) {
 		r.outdated = t
 		r.hasMisread = true
 	}
@@ -71,63 +65,6 @@ func hasLostLabel(old, now *schema.Table, index *schema.Index) bool {
 	return false
 }
 
-// canIgnoreChanges reports whether a read through an index of old has a correct result, although now is
-// nil, or lacks some of its columns or their types. The columns in the bit set unused do not count.
-func (r *Executor) canIgnoreChanges(old, now *schema.Table, index *schema.Index, unused uint64) bool {
-	hasIndex := canRead(old, now, index, allColumns)
-	if r.isMigrating(old, index) {
-		return hasIndex && r.ddl.find(old.Name).canRewrite(old, &tableImage{table: now, pairs: r.pairs})
-	}
-	needed := columnsExcept(old, unused)
-	if hasIndex {
-		if _, areKept := sameColumns(old, now, needed); areKept {
-			return true
-		}
-	} else if !catalog.HasSameKeys(r.Catalog, old.Name, r.since) {
-		return false
-	}
-	needed = slices.Concat(needed, old.Key.Columns, old.DependsOn(index))
-	return catalog.HasSameText(r.Catalog, old.Name, namesOf(old, needed), r.since)
-}
-
-// canRewrite reports whether the edit can store rows of a newer schema anew with the schema old. The new
-// schema must give what it computes the same meaning, and what it only copies must keep its text.
-func (e *edit) canRewrite(old *schema.Table, read *tableImage) bool {
-	var inputs []int
-	for i := range old.Indexes {
-		inputs = append(inputs, old.DependsOn(&old.Indexes[i])...)
-	}
-	for c := range old.Columns {
-		isInput := e.validates || slices.Contains(e.added, old.Columns[c].Name)
-		for name, conversion := range e.converted {
-			usesColumn := name == old.Columns[c].Name || conversion.Reads(bind.Range{Lo: c, Hi: c + 1})
-			isInput = isInput || (usesColumn && !e.keepsValues(name))
-		}
-		if isInput {
-			inputs = append(inputs, c)
-		}
-	}
-	_, areKept := sameColumns(old, read.table, inputs)
-	rows, areValid := read.decode(old)
-	return areKept && areValid && read.hasSameValues(old, rows)
-}
-
-// keepsValues reports whether the conversion of a column is that column itself.
-func (e *edit) keepsValues(column string) bool {
-	conversion := e.converted[column]
-	return conversion.Op == bind.Slot && conversion.Slot == e.before.Column(column)
-}
-
-// changesNothing reports whether the edit only gives columns the types that they have.
-func (e *edit) changesNothing() bool {
-	for column := range e.converted {
-		if !e.keepsValues(column) {
-			return false
-		}
-	}
-	return e.converted != nil && e.added == nil && !e.changesDescriptor()
-}
-
 // columnsExcept returns the columns of t that are not in a bit set.
 func columnsExcept(t *schema.Table, set uint64) (columns []int) {
 	for c := range t.Columns {
@@ -136,13 +73,6 @@ func columnsExcept(t *schema.Table, set uint64) (columns []int) {
 		}
 	}
 	return columns
-}
-
-// isMigrating reports whether a read through an index of t is the scan of all rows that a schema change
-// makes. That finds the rows whatever their schema, unless they have moved to another table.
-func (r *Executor) isMigrating(t *schema.Table, index *schema.Index) bool {
-	isSchemaChange := r.ddl != nil && r.root == nil
-	return isSchemaChange && index == &t.Key && r.ddl.find(t.Name) != nil
 }
 
 // failInvalidRow fails for a key that is no row of t. It may be one of a newer schema, or one that was
@@ -155,43 +85,13 @@ func (r *Executor) failInvalidRow(t *schema.Table, key string) {
 	r.fail(invalidRow(t, key))
 }
 
-// restartIfRowsMoved is called if a row has changed before its lock was granted. A conversion of the primary key
-// can leave the schema as it is, and give that key to another row.
-func (r *Executor) restartIfRowsMoved(t *schema.Table) {
-	if r.hasWaitedForConversion(t, namesOf(t, t.Key.Columns)) && catalog.HasMoved(r.Catalog, t.Name, r.since) {
+// restartIfRewritten is called if a row has changed before its lock was granted. A conversion such as USING v + 1
+// leaves the schema as it is, but other rows may then match, or have that row's key.
+func (r *Executor) restartIfRewritten(t *schema.Table) {
+	mayGoOn := !r.halted && r.outdated == nil
+	if mayGoOn && r.hasStatementSnapshots() && catalog.HasChanged(r.Catalog, t.Name, catalog.RewritesRows, r.since) {
 		r.restartAttempt()
 	}
-}
-
-// restartIfOthersMatch is called at the end of the input, if a row has no longer matched once it was locked. After
-// a conversion such as USING v + 1, other rows may match instead. The result is then neither that from before the
-// schema change nor that from after it.
-func (l *lock) restartIfOthersMatch(r *Executor) {
-	for _, rel := range l.Tables {
-		if r.hasWaitedForConversion(rel.Table, nil) && r.hasMoreMatches(rel, l.Recheck, l.numMatched) {
-			r.restartAttempt()
-		}
-	}
-}
-
-// hasMoreMatches reports whether more than n of the latest rows of a table may satisfy some terms.
-func (r *Executor) hasMoreMatches(rel *bind.Relation, terms []*bind.Expr, n int) bool {
-	store := r.previewer()
-	if store == nil {
-		return true
-	}
-	image, err := (&validator{store: store}).preview(r.Catalog, rel.Table.Name, []*catalog.Txn{r.Txn})
-	rows, areValid := image.decode(rel.Table)
-	filter := r.predicateOnRow(rel, terms)
-	rows = slices.DeleteFunc(rows, func(row types.Row) bool { return !filter.Matches(row) })
-	return err != nil || !areValid || len(rows) > n
-}
-
-// hasWaitedForConversion reports whether a schema change has given some columns of t, or with nil any, new values
-// that the statement can see, but has left its schema valid.
-func (r *Executor) hasWaitedForConversion(t *schema.Table, columns []string) bool {
-	mayGoOn := !r.halted && r.outdated == nil
-	return mayGoOn && r.hasStatementSnapshots() && catalog.HasConverted(r.Catalog, t.Name, columns, r.since)
 }
 
 // restartAttempt lets a statement that has written nothing yet start again.
@@ -200,24 +100,14 @@ func (r *Executor) restartAttempt() {
 	r.halted = true
 }
 
-// failIfChildMoved is called if a child of an edited table is gone. It may have been renamed while the statement
-// waited. A CASCADE would then miss its foreign key, and the store refuses only an edit that writes the descriptor.
-func (d *definer) failIfChildMoved(e *edit) {
-	now, isNewer := d.newerSchema(e.before)
-	isUnknown := func(child string) bool { return !slices.Contains(e.before.Children, child) }
-	replacesColumn := d.cascades() && e.added != nil
-	if replacesColumn && isNewer && now.IsTable() && slices.ContainsFunc(now.Children, isUnknown) {
-		d.failMoved(e.before)
-	}
-}
-
 // checkRewrittenRows precedes the report of a missing parent. A schema change that only stores the children anew
 // may have read one that another transaction has since removed or changed, together with its parent.
 func (task *referenceTask) checkRewrittenRows(r *Executor) {
 	if r.ddl == nil || !r.hasStatementSnapshots() || !r.ddl.preserves(task.child, task.fk) {
 		return
 	}
-	if old := r.ddl.find(task.child.Name).source(); !catalog.HasSameText(r.Catalog, old.Name, nil, r.since) {
+	old := r.ddl.find(task.child.Name).source()
+	if catalog.HasChanged(r.Catalog, old.Name, catalog.WritesRows|catalog.ChangesTable, r.since) {
 		r.outdated = old
 	}
 }

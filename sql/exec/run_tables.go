@@ -97,7 +97,8 @@ func (r *Executor) takeDescriptor(name, descriptor string) {
 		t = r.Catalog.Look(r.Txn, name)
 	}
 	if r.awaitsSchema && name == r.target {
-		r.targetSince = catalog.SinceOfWriter(r.Catalog, name, r.since)
+		r.targetSince = catalog.SinceOfWriter(r.Catalog)
+		r.hasNotedSnapshot = false
 	}
 	r.setTable(name, t)
 }

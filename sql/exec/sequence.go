@@ -37,21 +37,15 @@ type sequenceState struct {
 	numRedefinitions uint64
 	// assigned has the counters that setval has set, by key, until the statement ends.
 	assigned map[string]int64
-	// read has the results of latestCount, and reading is the key of its latest read.
-	read    map[string]int64
+	// read has the results of storedCount, and reading is the key of its latest read.
+	read    map[string]string
 	reading string
-	// origins has the result of catalog.OriginOf for each counter that a RENAME creates.
-	origins map[string]string
 	awaited string // the counter of the latest awaitSequence
 	// rows is the number of rows that an INSERT has filled, and unused that of those after a duplicate.
 	rows, unused int64
 	// used is the standalone sequence of the latest nextval. If that has waited for a RENAME, the
 	// statement is bound again, and must still find the sequence.
 	used string
-	// firstTable is the result of replacementOf at the first draw from the sequence of a column, after which
-	// hasDrawn is set.
-	firstTable catalog.TableID
-	hasDrawn   bool
 	// latest is the sequence that a computed name has stood for.
 	latest struct {
 		name   string
@@ -82,11 +76,6 @@ func (s sequenceState) restarted() sequenceState {
 		list[i].isReused = true
 	}
 	return sequenceState{reserved: list, used: s.used}
-}
-
-// areAllOf reports whether the statement has drawn no value before a table took the name of another.
-func (s *sequenceState) areAllOf(replacement catalog.TableID) bool {
-	return !s.hasDrawn || s.firstTable == replacement
 }
 
 // defaultOf returns the default of a column. remaining is the number of rows that will need one.
@@ -136,7 +125,6 @@ func (r *Executor) noteMovedCounter(t *schema.Table, col *schema.Column) {
 	if !col.Hidden && (r.hasStatementSnapshots() || len(r.Columns) > 0) {
 		r.failMoved(t)
 	}
-	r.rowEffects |= catalog.RepeatsValues
 }
 
 // failMoved ends a statement that needs a part of t that another transaction has moved or dropped.
@@ -148,7 +136,7 @@ func (r *Executor) failMoved(t *schema.Table) {
 		r.outdated = t
 	} else {
 		// The transaction stays open, but must not commit the rest of its work without this write.
-		catalog.WroteRowsOf(r.Catalog, r.Txn, t, r.since, catalog.InsertsRows)
+		r.Catalog.WroteRows(r.Txn, t, r.since)
 	}
 	r.failChanged(t.Name)
 }
@@ -159,12 +147,8 @@ func (r *Executor) failIfRestarted(w *write) {
 	t := w.table
 	hasSequence := func(c int) bool { return t.Columns[c].Sequence != nil }
 	isDrawn := len(r.sequences.reserved) > 0 && w.unique != nil && slices.ContainsFunc(w.unique.Columns, hasSequence)
-	switch {
-	case !isDrawn:
-	case r.rowEffects&catalog.RepeatsValues != 0:
+	if isDrawn && catalog.HasChanged(r.Catalog, t.Name, catalog.ChangesTable, r.since) {
 		r.failMoved(t)
-	case catalog.HasLostRows(r.Catalog, t.Name, r.since):
-		r.failChanged(t.Name)
 	}
 }
 
@@ -188,13 +172,6 @@ func (r *Executor) nextValue(t *schema.Table, c, remaining int) types.Value {
 			schema.FormatName(t.SequenceName(col))))
 	}
 	v := types.OfInt(next)
-	if !r.halted && t.IsTable() && !r.sequences.hasDrawn {
-		r.sequences.hasDrawn = true
-		r.sequences.firstTable, _ = r.replacementOf(t)
-	}
-	if !r.halted && !col.Hidden && t.IsTable() {
-		catalog.UsedSequence(r.Catalog, r.Txn)
-	}
 	if !r.halted && !col.Hidden && r.Drawn != nil {
 		r.Drawn.record(drawnValue{t.Name, col.Name, v.N, false})
 	}
@@ -276,7 +253,7 @@ func (r *Executor) setValue(t *schema.Table, c int, v, isDrawn types.Value) type
 		n++
 	}
 	key := t.SequenceKey(col)
-	r.failWith(catalog.Assigned(r.Catalog, r.Txn, key, n))
+	r.failWith(catalog.CheckDraw(r.Catalog, r.Txn, key))
 	if r.halted {
 		return null
 	}
@@ -288,7 +265,7 @@ func (r *Executor) setValue(t *schema.Table, c int, v, isDrawn types.Value) type
 }
 
 // awaitSequence waits for a transaction that alters or moves the sequence of a column. Other changes
-// of a table leave the counter alone, except on a shared store, so only the counter is waited for.
+// of a table leave the counter alone, so only the counter is waited for.
 func (r *Executor) awaitSequence(t *schema.Table, c int) {
 	s, key := &r.sequences, t.SequenceKey(&t.Columns[c])
 	waitsForCounter := t.IsTable() && !r.Catalog.Shared
@@ -482,7 +459,7 @@ func (r *Executor) nextCount(key string, col *schema.Column, remaining int64) (i
 		cache, remaining = r.Catalog.RowIDs(key), max(remaining, rowIDBlock)
 	}
 	if s.requested > 0 {
-		remaining += r.takeCounts(key, col, cache, isOwned)
+		r.takeCounts(key, col, cache, isOwned)
 	}
 	if r.halted {
 		return 0, col
@@ -512,12 +489,12 @@ func (r *Executor) nextCount(key string, col *schema.Column, remaining int64) (i
 }
 
 // takeCounts keeps the counts that an INCR has reserved: in cache, if that is not nil. col is the present
-// definition of the sequence. It returns by how much the counter is still below its catalog.Floor.
+// definition of the sequence.
 //
 // If col is not the definition for which the INCR was queued, DDL has committed meanwhile. Usually the INCR has
 // waited for it, so that the counts belong to col. But if the DDL statement ran only after the INCR was
 // queued, they can belong to either definition, and are dropped.
-func (r *Executor) takeCounts(key string, col *schema.Column, cache *catalog.Block, isOwned bool) (gap int64) {
+func (r *Executor) takeCounts(key string, col *schema.Column, cache *catalog.Block, isOwned bool) {
 	s := &r.sequences
 	last, _ := strconv.ParseInt(r.pairs[0].Value, 10, 64) // INCR returns an integer
 	b := catalog.Block{Next: last - s.requested + 1, Last: last}
@@ -525,20 +502,13 @@ func (r *Executor) takeCounts(key string, col *schema.Column, cache *catalog.Blo
 	r.Txn.SetCount(key, last)
 	if cache != nil {
 		*cache = b
-		return 0
+		return
 	}
-	floor := catalog.Floor(r.Catalog, r.Txn, key)
-	r.failWith(catalog.Advanced(r.Catalog, r.Txn, key, b.Next-1, last))
+	r.failWith(catalog.CheckDraw(r.Catalog, r.Txn, key))
 	isAmbiguous := !schema.HaveSameValues(s.requestedFor, col) &&
 		s.numRedefinitions != catalog.NumRedefinitions(r.Catalog, key)
 	if r.halted || isAmbiguous {
-		return 0
-	}
-	if floor != 0 {
-		if last <= floor {
-			return floor - last
-		}
-		b.Next = max(b.Next, floor+1)
+		return
 	}
 	numResets := catalog.NumResets(r.Catalog, key)
 	for i := range s.reserved {
@@ -546,13 +516,12 @@ func (r *Executor) takeCounts(key string, col *schema.Column, cache *catalog.Blo
 		isAdjacent := v.key == key && v.Last+1 == b.Next
 		if isAdjacent && v.numResets == numResets && schema.HaveSameValues(v.definition, col) {
 			v.Last = b.Last
-			return 0
+			return
 		}
 	}
 	s.reserved = append(s.reserved, reservation{
 		key: key, first: b.Next, Block: b, isOwned: isOwned, definition: col, numResets: numResets,
 	})
-	return 0
 }
 
 // evalSequence evaluates nextval, setval, currval or lastval.

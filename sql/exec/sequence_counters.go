@@ -1,63 +1,114 @@
 package exec
 
 import (
+	"slices"
+	"strconv"
+
 	"conclave/engine"
 	"conclave/sql/catalog"
 	"conclave/sql/internal/lazymap"
 	"conclave/sql/schema"
 )
 
-// recordCounters tells the catalog how an edit changes the meaning of counters, so that it can keep
-// concurrent draws from repeating a value; see counters.go and continuation.go in package catalog.
-func (d *definer) recordCounters(e *edit) {
-	for c := 0; e.movedFrom != nil && c < len(e.movedFrom.Columns); c++ {
-		if col := &e.movedFrom.Columns[c]; col.Hidden && col.Sequence != nil {
-			if key := e.movedFrom.SequenceKey(col); !d.Txn.OwnsCounter(key) {
-				catalog.MovedRowNumbers(d.Txn, key, d.sequences.read[key])
-			}
+// How DDL reads and writes the counters of sequences. counters.go in package catalog explains why no value repeats.
+
+// storedCount returns the value of a counter, or "" if there is none. The first call for a key queues its read,
+// which halts the run. Values are drawn outside the transaction, so that read is outside it too.
+func (d *definer) storedCount(key string) string {
+	s := &d.sequences
+	value, isKnown := s.read[key]
+	switch {
+	case isKnown || d.halted || d.Inspects():
+	case s.reading != key:
+		d.enqueue(engine.Op{Kind: engine.OpGet, Key: key, Filter: irrelevant{}})
+		s.reading, d.inSideTxn = key, !catalog.AdvancesCounter(d.Txn, key)
+	default:
+		if len(d.pairs) > 0 {
+			value = d.pairs[0].Value
 		}
+		lazymap.Set(&s.read, key, value)
+		d.pairs = nil
 	}
+	return value
+}
+
+// latestCount is storedCount as a number.
+func (d *definer) latestCount(key string) int64 {
+	n, _ := strconv.ParseInt(d.storedCount(key), 10, 64) // an absent counter is 0
+	return n
+}
+
+// mayWriteCounter reports whether the statement may reset or delete the counter of a column of t. If ROLLBACK TO
+// undid that write and kept its lock, the transaction would have to draw with its own writes, and a ROLLBACK would
+// let the sequence repeat those values.
+func (d *definer) mayWriteCounter(t *schema.Table, col *schema.Column) bool {
+	key := t.SequenceKey(col)
+	if !d.Txn.CanWriteCounter(key) {
+		return false
+	}
+	if col.Hidden || d.Txn.OwnsCounter(key) || !catalog.WouldKeepLock(d.Catalog, d.Txn) {
+		return true
+	}
+	committed := d.Catalog.Objects(new(catalog.Txn))
+	return !slices.ContainsFunc(committed, func(o *schema.Table) bool { return schema.ColumnWithCounter(o, key) >= 0 })
+}
+
+// isReserved reports whether the counter of a column must exist even if it is 0. A shared store is not searched
+// for the sequences that have kept the counter of a former name. A new sequence avoids each counter that exists.
+func (d *definer) isReserved(col *schema.Column) bool {
+	return d.Catalog.Shared && col.Sequence.Counter != ""
+}
+
+// reserveCounter creates the counter of a column of t, if isReserved asks for that.
+func (d *definer) reserveCounter(t *schema.Table, col *schema.Column) {
+	key := t.SequenceKey(col)
+	if !d.isReserved(col) || d.Inspects() || d.storedCount(key) != "" || d.halted {
+		return
+	}
+	// The next call of storedCount takes the result.
+	delete(d.sequences.read, key)
+	d.sequences.reading = key
+	d.enqueue(engine.Op{Kind: engine.OpIncr, Key: key})
+	d.inSideTxn = !catalog.AdvancesCounter(d.Txn, key)
+	if d.inSideTxn {
+		d.Txn.Drew(key)
+	}
+}
+
+// counterWrite returns the write that stores one of d.counters, or deletes it if no value was drawn.
+func (d *definer) counterWrite(key string) write {
+	n := *d.counters[key]
+	isReserved := slices.ContainsFunc(d.edits, func(e *edit) bool {
+		at := schema.ColumnWithCounter(e.after, key)
+		return at >= 0 && d.isReserved(&e.after.Columns[at])
+	})
+	w := write{key: key, new: strconv.FormatInt(n, 10), exists: n != 0 || isReserved, unchecked: true}
+	w.existed = !w.exists
+	// A sequence that goes on from the count that was read would repeat a value that is drawn after the read.
+	if d.resumed[key] && d.Txn.LockOf(key) != engine.Exclusive {
+		w.old = d.sequences.read[key]
+		w.existed = w.old != ""
+		w.unchecked = false
+	}
+	return w
+}
+
+// recordCounters tells the catalog how an edit changes the meaning of counters.
+func (d *definer) recordCounters(e *edit) {
 	if d.isMoved(e) || e.copiesDatabase() {
 		return
 	}
 	for _, old := range sequencesOf(e.source()) {
-		if d.detachmentOf(old) != nil {
+		key, col := old.key(), e.successorOf(old.column)
+		if d.detachmentOf(old) != nil || col == nil || col.Sequence == nil {
 			continue
 		}
-		if col := e.successorOf(old.column); col != nil && col.Sequence != nil {
-			d.recordCounter(e, old, col)
-		} else {
-			catalog.Discontinued(d.Catalog, d.Txn, old.key())
+		isWritten := d.counters[key] != nil
+		switch {
+		case isWritten && !schema.HaveSameValues(old.col(), col):
+			catalog.Redefined(d.Catalog, d.Txn, key)
+		case !isWritten && d.resumed[key]:
+			catalog.LeftCounter(d.Txn, key, d.latestCount(key))
 		}
 	}
-}
-
-// recordCounter is recordCounters for one sequence, which the edit keeps as that of col.
-func (d *definer) recordCounter(e *edit, old sequenceRef, col *schema.Column) {
-	key, newKey := old.key(), e.after.SequenceKey(col)
-	isRedefined := key != newKey || !schema.HaveSameValues(old.col(), col)
-	isWritten := d.counters[key] != nil
-	if isRedefined && isWritten {
-		catalog.Redefined(d.Catalog, d.Txn, key)
-	}
-	count, setsCount := e.counts[col.Name]
-	seen, isRead := d.sequences.read[key]
-	if restarts := setsCount && !isRead; restarts {
-		catalog.Discontinued(d.Catalog, d.Txn, key)
-		catalog.Restarted(d.Txn, e.after, col, count, d.since)
-		return
-	}
-	if key != newKey {
-		change := catalog.Change{Effects: catalog.MovesCounter, Columns: []string{old.col().Name}}
-		d.recordChange(old.table.Name, change, d.since)
-		if !setsCount {
-			lazymap.Set(&d.sequences.origins, newKey, catalog.OriginOf(d.Txn, key))
-		}
-	}
-	// The store itself excludes a draw if the counter is locked, or written under a fixed snapshot.
-	isProtected := d.Txn.LockOf(key) == engine.Exclusive || (isWritten && !d.hasStatementSnapshots())
-	if isRead && !isProtected && !old.col().Sequence.Cycles {
-		catalog.ReadCounter(d.Txn, key, old.col(), seen)
-	}
-	catalog.Continued(d.Catalog, d.Txn, key, newKey, col)
 }

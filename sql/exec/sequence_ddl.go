@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/sql/catalog"
 	"conclave/sql/internal/lazymap"
 	"conclave/sql/parse"
 	"conclave/sql/schema"
@@ -149,7 +148,7 @@ func (d *definer) setSequenceType(t *schema.Table, col, old *schema.Column, o *p
 // bounds. As in PostgreSQL, the transaction then owns the counter.
 func (d *definer) resumeSequence(e *edit, old, col *schema.Column) {
 	key := e.source().SequenceKey(old)
-	if d.Txn.CanWriteCounter(key) { // no value must be drawn after the read
+	if d.mayWriteCounter(e.source(), old) { // no value must be drawn after the read
 		d.lockTable(key, engine.Exclusive)
 	}
 	last, isDrawn := schema.Position(old, d.latestCount(key))
@@ -157,7 +156,8 @@ func (d *definer) resumeSequence(e *edit, old, col *schema.Column) {
 		d.fail(sqlerr.New(sqlerr.InvalidParameter, "the current value %d is not between %d and %d", last,
 			lowest, highest))
 	}
-	e.resumeAt(col, catalog.SkipGap(d.Catalog, key, last, col.Sequence.Step), isDrawn)
+	e.resumeAt(col, last, isDrawn)
+	lazymap.Set(&d.resumed, key, true)
 }
 
 // resumeAt makes value the last value of a column's sequence or, unless isDrawn is set, the next.

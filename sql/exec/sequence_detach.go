@@ -30,10 +30,6 @@ func (d *definer) detach(s sequenceRef) *edit {
 		return nil
 	}
 	e := &edit{name: t.Name, movedFrom: t, after: t.Clone(), detached: s}
-	// On a shared store, placeCounters would not keep a new table away from the old key.
-	if d.Catalog.Shared {
-		editSequence(&e.after.Columns[0], func(s *schema.Sequence) { s.Counter = "" })
-	}
 	d.edits = append(d.edits, e)
 	return e
 }

@@ -50,20 +50,6 @@ func TestLifetimeOfSequenceInScripts(t *testing.T) {
 	}
 }
 
-// An overlap that repeats no value commits, although no lock orders it.
-func TestDrawBesideAlterSequence(t *testing.T) {
-	const begin = `
-		CREATE SEQUENCE s; SELECT setval('s', 3) => 3
-		a: BEGIN ISOLATION LEVEL READ COMMITTED; ALTER SEQUENCE s INCREMENT 10 => OK`
-	checkLines(t, begin+`
-		b: SELECT max(nextval('s')) FROM generate_series(1, 9) => 12
-		a: COMMIT; SELECT nextval('s') => 13`)
-	checkLines(t, begin+`
-		b: SELECT max(nextval('s')) FROM generate_series(1, 10) => 13
-		a: COMMIT => CONFLICT
-		a: SELECT nextval('s') => 14`)
-}
-
 func TestRenameRepeatsNoValue(t *testing.T) {
 	const setup = `
 		CREATE TABLE t (id SERIAL PRIMARY KEY, v INT); INSERT INTO t (v) VALUES (1), (2), (3) => OK`

@@ -198,7 +198,7 @@ func (d *definer) numberSequences(e *edit, others namespace) {
 		// that waits for that counter must not get a value of this sequence.
 		if s.name() != name {
 			others.counters[s.table.CounterOf(s.col())] = true
-			others.avoidCounters(s.table, s.col())
+			d.avoidCounters(s.table, s.col(), others)
 		}
 	}
 }

@@ -38,12 +38,6 @@ type writeState struct {
 	mayMissRowsOf []string
 	// checkedKeys has the foreign keys whose parents the statement has looked for.
 	checkedKeys []*schema.ForeignKey
-	// rowEffects says whether the statement inserts, and whether it updates or deletes, rows of any table.
-	rowEffects catalog.Effects
-	// sharesFunctions is set if a rewrite by another transaction may need the statement's row functions.
-	sharesFunctions bool
-	// rowFunctions has what the statement does with rows, as far as a rewrite may need that.
-	rowFunctions []notedFunction
 }
 
 // write is the change of one key. existed and exists say whether it has a value before and after.
@@ -111,11 +105,6 @@ func (r *Executor) addChange(c rowChange, columns []int) {
 	if !slices.Contains(r.tables, t) {
 		r.tables = append(r.tables, t)
 	}
-	if c.before == nil {
-		r.rowEffects |= catalog.InsertsRows
-	} else {
-		r.rowEffects |= catalog.UpdatesRows
-	}
 	hasLaterChecks := t.ForeignKeys != nil || t.Children != nil || hasDeferrableIndex(t)
 	mayNeedGuardLock := r.Env.Postgres && c.before != nil && !c.isBlind // see guardRemovedKeys
 	if hasLaterChecks || mayNeedGuardLock || hasLegacyIndex(r, t) {
@@ -128,7 +117,7 @@ func (r *Executor) addChange(c rowChange, columns []int) {
 		removal.after = nil
 		c.before = nil
 		r.addWrites(removal, nil)
-		r.recordKeyChange(t)
+		catalog.Changed(r.Catalog, r.Txn, t.Name, catalog.ChangesKey, r.since, false)
 	}
 	r.addWrites(c, columns)
 }
@@ -483,10 +472,7 @@ func (r *Executor) finish() {
 	}
 	r.step = nil
 	deferrer{r}.record()
-	if r.ddl != nil || catalog.NeedsValidator(r.Catalog) {
-		r.setValidator()
-	}
-	r.recordRowFunctions()
+	r.noteSnapshot()
 	if r.ddl != nil {
 		r.ddl.record()
 	} else {

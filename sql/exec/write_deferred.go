@@ -28,15 +28,6 @@ func CheckDeferred(t *catalog.Txn) *Call {
 	return &Call{Prepared: &Prepared{Statement: parse.SetConstraintsStatement(nil, false)}}
 }
 
-// BeforeCommit is CheckDeferred for a script, whose DDL may not have locked its counters. Any statement
-// first writes those that are out of date.
-func BeforeCommit(c *catalog.Catalog, t *catalog.Txn) *Call {
-	if catalog.CatchUpCounters(c, t) && t.Pending() == nil {
-		return EmptyStatement()
-	}
-	return CheckDeferred(t)
-}
-
 // deferrer is an Executor that defers checks, or runs them.
 type deferrer struct{ exec *Executor }
 
@@ -117,9 +108,6 @@ func (d deferrer) setConstraints() {
 			(ids == nil || slices.Contains(ids, check.ID()))
 		if t := d.exec.table(check.Table); isDue && t != nil {
 			d.schedule(t, check)
-		}
-		if isDue && d.exec.hasStatementSnapshots() {
-			catalog.RanDeferred(d.exec.Catalog, d.exec.Txn, check)
 		}
 	}
 	if !d.exec.halted {

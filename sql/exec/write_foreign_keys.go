@@ -487,9 +487,6 @@ func (task *referenceTask) handleChildren(r *Executor) {
 		task.isLocked = false
 		task.values = task.values[:0]
 	}
-	if task.cascaded != nil {
-		r.noteActionFunction(task)
-	}
 	for _, c := range task.cascaded {
 		r.addChange(c, writtenColumns(task.child, task.fk.Columns))
 	}

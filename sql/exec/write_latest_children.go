@@ -40,8 +40,8 @@ func sameForeignKey(t, other *schema.Table, fk *schema.ForeignKey) *schema.Forei
 	return nil
 }
 
-// noteNewForeignKeys leaves it to COMMIT to check the foreign keys from child to parent that are newer than the
-// snapshot, if the statement removes values that they can reference.
+// noteNewForeignKeys makes COMMIT fail if a foreign key from child to parent is newer than the snapshot, and
+// the statement removes values that it can reference.
 func (r *Executor) noteNewForeignKeys(parent, child *schema.Table) {
 	if r.hasStatementSnapshots() {
 		return
@@ -59,7 +59,7 @@ func (r *Executor) noteNewForeignKeys(parent, child *schema.Table) {
 		removesKey := func(c rowChange) bool { return c.table == parent && c.removesKey(referenced) }
 		// Without the referenced key, the parent's schema has changed too, and so COMMIT will fail.
 		if parent.UniqueOn(referenced) != nil && slices.ContainsFunc(r.changes, removesKey) {
-			catalog.Changed(r.Catalog, r.Txn, parent.Name, catalog.Change{Effects: catalog.MissesChildren}, r.since, false)
+			catalog.DependsOn(r.Catalog, r.Txn, child.Name, catalog.ChangesTable, r.since)
 		}
 	}
 }

@@ -44,9 +44,6 @@ func (r *Executor) openWrite(n *plan.Write) operator {
 		u = new(update)
 	}
 	u.writer, u.isBlind = w, r.isBlind()
-	if r.notesFunctionsOf(n.Table.Name) {
-		u.function = r.noteUpdateFunction(n.Write)
-	}
 	u.input.operator = r.open(n.Input)
 	return u
 }
@@ -97,8 +94,6 @@ type update struct {
 	input   input
 	isBlind bool
 	change  rowChange // of the current row, while its assignments are evaluated
-	// function is nil unless the statement notes its row functions.
-	function *rowWrite
 }
 
 func (u *update) next(r *Executor) bool {
@@ -123,9 +118,6 @@ func (u *update) next(r *Executor) bool {
 			return false
 		}
 		r.addChange(*c, writtenColumns(t, u.Columns))
-		if u.function != nil && u.function.recorded != nil && r.notesRowsOf(t.Name) {
-			u.function.record(c.before, c.after)
-		}
 		u.recordRow(r, c.after)
 		c.table = nil
 		if !u.input.consume(r) {
@@ -352,7 +344,6 @@ func (in *insert) updateConflicting(r *Executor, i *schema.Index, proposed types
 	copy(r.row(in.Row), u.old)
 	copy(r.row(clause.Excluded), proposed)
 	if u.stage == testingRow && clause.Where != nil && !r.eval(clause.Where).IsTrue() && !r.halted {
-		r.noteUpsertFunction(in.Write, i, u.old, nil)
 		*u = upsert{}
 		return
 	}
@@ -365,7 +356,6 @@ func (in *insert) updateConflicting(r *Executor, i *schema.Index, proposed types
 	case r.rowsWritten[t.OwnedKey(&t.Key, u.old)]: // by an element of WITH that SET has read
 		*u = upsert{}
 	default:
-		r.noteUpsertFunction(in.Write, i, u.old, u.row)
 		c := rowChange{table: t, before: u.old, after: u.row, isBlind: r.Txn.Options.Pessimistic}
 		in.writeRow(r, c, writtenColumns(t, clause.Columns))
 	}

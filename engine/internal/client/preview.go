@@ -50,10 +50,10 @@ func (c *Clients) WrittenKeys(id base.TxnID, span base.Span) (keys []string) {
 	return keys
 }
 
-// StartTS returns the start timestamp of an open transaction, or 0 if it has none.
-func (c *Clients) StartTS(id base.TxnID) base.TS {
+// SnapshotTS returns the timestamp of the latest snapshot of an open transaction, or 0.
+func (c *Clients) SnapshotTS(id base.TxnID) base.TS {
 	if t := c.findOpen(id); t != nil && t.coord != nil {
-		return t.coord.Start
+		return t.coord.Snapshot()
 	}
 	return 0
 }
@@ -98,54 +98,4 @@ func (c *Clients) Preview(span base.Span, txns []uint64) (values map[string]stri
 		}
 	}
 	return values, isKnown
-}
-
-// WouldRefuse reports whether one of txns has a conflict with a committed version, or with a write
-// of an earlier one of them (rules P2.3 and P2.5 in protocol.md).
-func (c *Clients) WouldRefuse(txns []uint64) bool {
-	// earlier has the sorted keys that the transactions so far write.
-	var earlier []string
-	isWritten := func(span base.Span) bool {
-		i, _ := slices.BinarySearch(earlier, span.Lo)
-		return i < len(earlier) && span.Contains(earlier[i])
-	}
-	for _, number := range txns {
-		id := base.TxnID(number)
-		writes, _ := c.writesOf(id)
-		for _, w := range writes {
-			span := base.KeySpan(w.Key)
-			if w.CheckTS != base.Unchecked && (isWritten(span) || c.hasNewerVersion(span, w.CheckTS, id)) {
-				return true
-			}
-		}
-		_, isPrepared := c.PreparedByID(number)
-		if t := c.findOpen(id); len(writes) > 0 && !isPrepared {
-			for _, read := range t.coord.AllReads() {
-				// A COMMIT in flight may have validated this read, and then has made later writers wait.
-				isUnvalidated := t.coord.Phase == txn.Active
-				span, readAt := read.AsSpan(), max(t.coord.Start, read.ScanTS)
-				if isWritten(span) || (isUnvalidated && c.hasNewerVersion(span, readAt, id)) {
-					return true
-				}
-			}
-		}
-		for _, w := range writes {
-			earlier = append(earlier, w.Key)
-		}
-		slices.Sort(earlier)
-	}
-	return false
-}
-
-// hasNewerVersion reports whether the available ranges have a version in span newer than ts,
-// other than those of the transaction id.
-func (c *Clients) hasNewerVersion(span base.Span, ts base.TS, id base.TxnID) (isFound bool) {
-	for _, d := range c.sched.World.Shared.Directory.Overlapping(span) {
-		if p := c.sched.World.CommittedState(d.ID); p != nil {
-			p.Versions(span, func(_ string, v base.Version) {
-				isFound = isFound || (v.TS > ts && v.Txn != id)
-			})
-		}
-	}
-	return isFound
 }

@@ -163,9 +163,6 @@ func (t *Txn) BufferedKeys(s base.Span) []string {
 	return keys
 }
 
-// AllReads returns the read set that COMMIT validates. It must not be modified.
-func (t *Txn) AllReads() []base.Read { return t.reads }
-
 // BufferedWrites returns up to limit writes of an active transaction, in key order, and the number
 // of further writes.
 func (t *Txn) BufferedWrites(limit int) (writes []base.Write, more int) {

@@ -144,6 +144,7 @@ func (c *Conn) submitEnd(op engine.Op) *sqlerr.Error {
 	if tables != nil && result == nil {
 		schemas.End(tables, catalog.Aborted)
 	} else if tables != nil {
+		tables.CommitTS = result.Commit.CommitTS
 		schemas.End(tables, catalog.OutcomeOf(result.Err, &result.Commit, op.Kind == engine.OpPrepare))
 	}
 	if c.db.hasDashboard && result != nil && op.Kind == engine.OpCommit {

@@ -10,8 +10,8 @@
 //   - No sequence has repeated a value.
 //   - The tables are those of some serial order of the committed statements, so no row is lost.
 //
-// The scripts in testdata/anomalies are the few pairs that violate the last invariant, each with its reason. A seed
-// that generates one of them does not fail.
+// The scripts in testdata/anomalies are the few pairs that violate the last invariant, as their isolation level
+// allows. A seed that generates one of them does not fail.
 //
 // A failure prints its statements as a script. The flag -pairs N sets the number of seeds for each
 // kind of client, and -first N the first seed.

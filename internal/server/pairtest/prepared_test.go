@@ -155,15 +155,16 @@ func TestPreparedSchemaChangeIsCheckedAfterRestart(t *testing.T) {
 	)
 	for _, test := range []struct{ prepared, overlapping, want string }{
 		{"CREATE TABLE z.e (id INT PRIMARY KEY)", "DROP SCHEMA z CASCADE", errcode.Conflict},
-		{"ALTER SEQUENCE s INCREMENT 1", draw, errcode.Conflict},
-		{"ALTER SEQUENCE s INCREMENT 5", draw, ""},
-		{draw + "; ALTER SEQUENCE s RENAME TO r", draw, errcode.Conflict},
-		{"ALTER SEQUENCE s INCREMENT 1; " + draw + "; ALTER SEQUENCE s RENAME TO r", draw, errcode.Conflict},
-		{draw + "; ALTER SEQUENCE s RESTART", draw, ""},
-		{drawSerial + "; ALTER TABLE t RENAME id TO k; INSERT INTO t VALUES (1)", drawSerial, errcode.Conflict},
-		{drawSerial + "; ALTER SEQUENCE t_id_seq RESTART 100", drawSerial, ""},
+		// A draw waits for a transaction that has written the counter, and a RENAME leaves the counter alone.
+		{"ALTER SEQUENCE s INCREMENT 1", draw, ""},
+		{draw + "; ALTER SEQUENCE s RENAME TO r", draw, ""},
+		{drawSerial + "; ALTER TABLE t RENAME id TO k; INSERT INTO t VALUES (1)", drawSerial, ""},
+		// A transaction that has drawn under a fixed snapshot leaves the counter for another.
+		{draw + "; ALTER SEQUENCE s INCREMENT 1", draw, errcode.Conflict},
+		{draw + "; ALTER SEQUENCE s INCREMENT 1; ALTER SEQUENCE s RENAME TO r", draw, errcode.Conflict},
+		{drawSerial + "; ALTER SEQUENCE t_id_seq RESTART 100", drawSerial, errcode.Conflict},
 		{"ALTER TABLE c ADD FOREIGN KEY (q) REFERENCES p", "DELETE FROM p WHERE id = 2", errcode.Conflict},
-		{"ALTER TABLE c ADD FOREIGN KEY (q) REFERENCES p", "DELETE FROM p WHERE id = 3", ""},
+		{"ALTER TABLE c ADD FOREIGN KEY (q) REFERENCES p", "DELETE FROM p WHERE id = 3", errcode.Conflict},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := restartWithPrepared(t, setup, test.prepared)

@@ -117,8 +117,8 @@ func commitAt(revision int64) driver.Commit {
 // (retry.go of clientv3).
 func (t *txn) Commit(ctx context.Context) (none driver.Commit, err error) {
 	defer t.Rollback()
-	if len(t.writes) == 0 || t.refusal != nil {
-		return none, t.refusal
+	if len(t.writes) == 0 {
+		return none, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, t.db.timeout)
 	defer cancel()
@@ -142,24 +142,6 @@ func (t *txn) Commit(ctx context.Context) (none driver.Commit, err error) {
 	key := strings.TrimPrefix(string(kv.Key), t.db.key(""))
 	return none, &engine.Error{Kind: engine.ErrConflict, Key: key, Message: fmt.Sprintf(
 		"%s was changed at revision %d, after this transaction's snapshot.", key, kv.ModRevision)}
-}
-
-// WouldRefuse reports whether Commit is certain to fail. It sends the comparisons of the commit without its
-// writes. One that fails will fail again, because revisions only grow.
-func (t *txn) WouldRefuse(ctx context.Context) bool {
-	if len(t.writes) == 0 {
-		return false
-	}
-	r := t.commitRequest()
-	// A read stands in for each write, so that the limit on operations applies as it does to the commit.
-	standIns := slices.Repeat([]clientv3.Op{clientv3.OpGet(t.marker())}, len(r.writes))
-	resp, err := t.db.doWithRetry(ctx, clientv3.OpTxn(r.compares, standIns, nil))
-	if errors.Is(err, rpctypes.ErrTooManyOps) {
-		// The commit must not reach another member, which may have a higher limit.
-		_, t.refusal = t.commitError(ctx, r, err)
-		return true
-	}
-	return err == nil && !resp.Txn().Succeeded
 }
 
 // commitError interprets an error of the commit Txn. The limits are server flags (dev-guide/limit).

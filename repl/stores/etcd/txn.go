@@ -22,8 +22,6 @@ type txn struct {
 	undo       []undo
 	savepoints []int // the length of undo at each savepoint
 
-	// refusal is the error with which Commit must fail, if WouldRefuse has set one.
-	refusal error
 }
 
 // write is a buffered write.

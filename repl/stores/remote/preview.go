@@ -7,8 +7,8 @@ import (
 	"conclave-stores/driver"
 )
 
-// If a schema change overlaps another transaction of this run, the SQL layer validates the tables as a COMMIT
-// would leave them. It finds the exported methods of this file by a type assertion.
+// Before some schema changes commit, the SQL layer reads the keys as that COMMIT would leave them.
+// It finds the exported methods of this file by a type assertion.
 
 // Preview returns the values that the keys in [from, to) would have if the given transactions committed in
 // that order. It reads the committed keys in a transaction that has no ID and is not in the history.
@@ -58,38 +58,4 @@ func (s *Server) writesIn(span driver.Query, id uint64) (writes []step) {
 		}
 	}
 	return writes
-}
-
-// lateChecker is a driver.Txn whose conflicts are not detected before Commit, as on etcd.
-type lateChecker interface {
-	// WouldRefuse reports whether Commit is certain to fail.
-	WouldRefuse(context.Context) bool
-}
-
-// WouldRefuse reports whether one of the given transactions is certain not to commit. It returns false if
-// that is unknown, as when the server does not reply.
-func (s *Server) WouldRefuse(txns []uint64) bool {
-	return slices.ContainsFunc(txns, func(id uint64) bool {
-		var t *txn
-		s.locked(func() { t = s.txns[id] })
-		return t != nil && t.isDoomed()
-	})
-}
-
-// isDoomed reports whether the transaction is certain not to commit.
-func (t *txn) isDoomed() (isDoomed bool) {
-	// The backend belongs to the goroutine of an operation in flight, such as a COMMIT.
-	if slices.ContainsFunc(t.server.running(), func(tk *ticket) bool { return tk.current() == t }) {
-		return false
-	}
-	if state := t.State(); state != active {
-		return state == failed || state == aborted
-	}
-	if checker, checksLate := t.backend.(lateChecker); checksLate {
-		_ = t.server.interruptible(func(ctx context.Context) error {
-			isDoomed = checker.WouldRefuse(ctx)
-			return nil
-		})
-	}
-	return isDoomed
 }
