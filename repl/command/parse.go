@@ -99,7 +99,8 @@ func (t Table) checkSpelling(c *Command, flags *pflag.FlagSet, args []string) ([
 			return nil, errors.New("-e takes its statements as the next argument: -e 'PUT a 1'")
 		case f == nil || spelling(f.Name) != name:
 			return nil, t.unknownFlag(c, flags, name)
-		case f.NoOptDefVal != "" && hasValue:
+		// --strict is the only boolean flag that can be on by default, so it takes =false.
+		case f.NoOptDefVal != "" && hasValue && f.Name != "strict":
 			return nil, fmt.Errorf("%s takes no value", name)
 		case hasValue:
 			args[i] = "--" + strings.TrimLeft(args[i], "-") // pflag reads -o= as the value "="
