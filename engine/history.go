@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 
+	"conclave/engine/errcode"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/check"
 	"conclave/engine/internal/clienterr"
@@ -177,12 +178,12 @@ func (c *Cluster) HasHistory() bool {
 // Verify checks the recorded history at an isolation level. It returns ErrAnomaly, with a
 // description of each anomaly, if there are any. Otherwise it returns ErrInvariant if an invariant
 // of [Cluster.SetInvariant] does not hold, or a commit has violated it since it was set.
-// Otherwise it returns ErrNotChecked if a crash point of [Cluster.KillAt] has not fired.
+// Otherwise it returns ErrNotChecked if a crash point of [Cluster.KillAt] has not fired, or if the
+// check has missed a part of the run, such as the transactions from before [Cluster.SetHistory], or
+// those that [Cluster.LimitHistory] has dropped.
 //
 // It returns ErrLimit if no history is recorded, so that a test cannot pass for lack of one: set
-// Options.History. Transactions from before [Cluster.SetHistory], and those that
-// [Cluster.LimitHistory] has dropped, are not checked. A cycle of dependencies counts only if its
-// transactions have committed.
+// Options.History. A cycle of dependencies counts only if its transactions have committed.
 //
 // Pass a Check constant, such as [CheckSerializable]. Do not convert an Isolation: the two types
 // number their levels differently, so Level(Serializable) compiles, but equals [CheckSnapshot].
@@ -190,12 +191,12 @@ func (c *Cluster) Verify(level Level) error {
 	if level > CheckStrictSerializable {
 		return clienterr.Limitf("level %d does not exist. Use a Check constant.", level)
 	}
-	checker := newChecker(c)
-	if checker == nil {
+	if !c.HasHistory() {
 		return clienterr.Limitf("there is no history to verify. Set Options.History.")
 	}
+	search := c.Tooling().Search(level)
 	var descriptions []string
-	for _, a := range checker.Anomalies(level) {
+	for _, a := range search.Anomalies {
 		descriptions = append(descriptions, a.Name+": "+strings.Join(a.Words, "; ")+".")
 	}
 	if descriptions != nil {
@@ -203,6 +204,9 @@ func (c *Cluster) Verify(level Level) error {
 	}
 	if err := c.Tooling().VerifyInvariants(); err != nil {
 		return err
+	}
+	if gap := describeGap(c, search); gap != "" {
+		return view.Errorf(ErrNotChecked, "no verdict: %s.", gap)
 	}
 	if armed := c.ArmedCrashPoints(); len(armed) > 0 {
 		return view.Errorf(ErrNotChecked,
@@ -212,10 +216,18 @@ func (c *Cluster) Verify(level Level) error {
 	return nil
 }
 
-// Check returns the anomalies of the history so far, at most one of each name. It also returns nil
-// if no history is recorded, and ignores invariants, so a test should call [Cluster.Verify].
+// Check returns the anomalies of the history so far, at most one of each name. If it finds none,
+// but has missed a part of the run or has no history, it returns one Anomaly with the name
+// "NOT_CHECKED". It ignores invariants, so a test should call [Cluster.Verify].
 func (c *Cluster) Check(level Level) []Anomaly {
-	return c.Tooling().Search(level).Anomalies
+	search := c.Tooling().Search(level)
+	if len(search.Anomalies) > 0 {
+		return search.Anomalies
+	}
+	if gap := describeGap(c, search); gap != "" {
+		return []Anomaly{{Name: errcode.NotChecked, Words: []string{gap}}}
+	}
+	return nil
 }
 
 // AnomalySearch is the result of a check of a history, for [Tooling].
@@ -229,7 +241,7 @@ type AnomalySearch struct {
 	UnevaluatedStatements []string
 }
 
-// Search is [Cluster.Check], and also returns the limits of its search.
+// Search returns the anomalies that [Cluster.Check] finds, and the limits of its search.
 func (t Tooling) Search(level Level) (search AnomalySearch) {
 	if checker := newChecker(t.cluster); checker != nil {
 		return searchOf(checker, checker.Anomalies(level))
@@ -321,10 +333,10 @@ type CheckCache struct {
 	buf     []byte
 }
 
-// Check is like Cluster.Check.
+// Check returns the anomalies of Tooling.Search.
 func (cache *CheckCache) Check(c *Cluster, level Level) []Anomaly {
 	if level.IsStrict() { // the cache ignores real time
-		return c.Check(level)
+		return c.Tooling().Search(level).Anomalies
 	}
 	cache.buf = append(cache.buf[:0], byte(level))
 	lock(c)
@@ -334,7 +346,7 @@ func (cache *CheckCache) Check(c *Cluster, level Level) []Anomaly {
 	if cache.correct[sum] {
 		return nil
 	}
-	anomalies := c.Check(level)
+	anomalies := c.Tooling().Search(level).Anomalies
 	if len(anomalies) == 0 {
 		if len(cache.correct) >= maxCachedHistories || cache.correct == nil {
 			cache.correct = map[[sha256.Size]byte]bool{}
@@ -380,7 +392,7 @@ func (c *Cluster) Status(number uint64) (StatusView, error) {
 
 // Outcome is like the Outcome of Status, but cheap enough to be polled. On a cluster with much data
 // it may report an unknown outcome while a node is down, although Status would find it in a log.
-// The transaction must exist.
+// The outcome of a transaction that does not exist is unknown.
 func (c *Cluster) Outcome(number uint64) string {
 	defer lock(c).Unlock()
 	return clientsOf(c).Outcome(base.TxnID(number))

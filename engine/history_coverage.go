@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"conclave/engine/internal/base"
 	"conclave/engine/internal/check"
 	"conclave/engine/tooling"
 )
@@ -31,4 +32,25 @@ func (t Tooling) VerifyInvariants() error {
 func (t Tooling) TakeUnreportedViolation() error {
 	defer lock(t.cluster).Unlock()
 	return clientsOf(t.cluster).History.TakeUnreportedViolation()
+}
+
+// describeGap says which part of the run a search has missed, or returns "". Those are the limits
+// that leave no verdict in package explain/verdict, which the engine cannot import.
+func describeGap(c *Cluster, search AnomalySearch) string {
+	coverage := c.Tooling().Coverage()
+	switch {
+	case !c.HasHistory():
+		return "no history is recorded; set Options.History"
+	case coverage.HasUncheckedTxns:
+		return "the history lacks earlier transactions of the run"
+	case coverage.SpanningTxn != 0:
+		return base.TxnID(coverage.SpanningTxn).String() + " spans a cut of the history"
+	case coverage.OversizeTxn != 0:
+		return "the reads of " + base.TxnID(coverage.OversizeTxn).String() + " were too many to keep"
+	case search.HasUntestedVersions:
+		return "the budget for the versions of SQL rows is spent"
+	case len(search.UnevaluatedStatements) > 0:
+		return "a cycle needs an unknown dependency of " + search.UnevaluatedStatements[0]
+	}
+	return ""
 }

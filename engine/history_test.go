@@ -66,14 +66,14 @@ func TestBoundedHistoryIsSuffix(t *testing.T) {
 		t.Error("only the bounded history should be Partial")
 	}
 	for _, level := range []Level{CheckOwn, CheckReadCommitted} {
-		if found := whole.Check(level); len(found) > 0 {
+		if found := whole.Tooling().Search(level).Anomalies; len(found) > 0 {
 			t.Fatal(found)
 		}
-		if found := bounded.Check(level); len(found) > 0 {
+		if found := bounded.Tooling().Search(level).Anomalies; len(found) > 0 {
 			t.Errorf("the bounded history has %v", found)
 		}
 	}
-	if len(whole.Check(CheckSerializable)) == 0 || len(bounded.Check(CheckSerializable)) == 0 {
+	if len(whole.Tooling().Search(CheckSerializable).Anomalies) == 0 || len(bounded.Tooling().Search(CheckSerializable).Anomalies) == 0 {
 		t.Error("the workload has no anomaly at SERIALIZABLE, so the test proves nothing")
 	}
 }
@@ -234,7 +234,7 @@ func TestHistoryBudget(t *testing.T) {
 			t.Helper()
 			_, _, partial := c.HistorySpan()
 			size := clientsOf(c).History.Sizes(clientsOf(c).LastTxnID()).HistoryBytes
-			if found := c.Check(CheckOwn); found != nil || partial != wantPartial || size > budget ||
+			if found := c.Tooling().Search(CheckOwn).Anomalies; found != nil || partial != wantPartial || size > budget ||
 				c.Tooling().OversizeTxns() != wantOversize {
 				t.Fatalf("%d replicas, %s: anomalies %v, partial %v, %d bytes, %d oversize",
 					replicas, when, found, partial, size, c.Tooling().OversizeTxns())
@@ -258,7 +258,7 @@ func TestHistoryBudget(t *testing.T) {
 // PrepareCheck finds what Check found when it was called, whatever the cluster does afterwards.
 func TestPrepareCheckUsesACopy(t *testing.T) {
 	c := randomWorkload(t, 400, 200)
-	want, run := c.Check(CheckSerializable), c.Tooling().PrepareCheck(CheckSerializable, new(sync.Mutex), nil)
+	want, run := c.Tooling().Search(CheckSerializable).Anomalies, c.Tooling().PrepareCheck(CheckSerializable, new(sync.Mutex), nil)
 	runRandomTxns(t, c, 800)
 	if got := run().Anomalies; len(want) == 0 || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)

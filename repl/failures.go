@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -29,7 +30,7 @@ func (r *runner) reportFailures() {
 		if !r.shown.summarize(f) {
 			r.printError(lang.Escape(fmt.Sprintf("%s:%d: %s: %s", f.File, f.Line, f.Code, f.Message)))
 		}
-		r.failed = true
+		r.verdict = max(r.verdict, verdict.OfError(f.Code))
 	}
 }
 

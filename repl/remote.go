@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"conclave/engine/errcode"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/lang/input"
 	"conclave/repl/result"
@@ -117,7 +118,7 @@ func (r *remoteRunner) servePipe() {
 		r.printError("conclave: " + note)
 	}
 	lines, reader := newLineReader(r.opts.Stdin, r.out.flush), input.NewPrompt()
-	canContinue := func() bool { return r.canContinue() && !r.failed && !r.interrupted.Load() }
+	canContinue := func() bool { return r.canContinue() && r.finalVerdict() == verdict.Pass && !r.interrupted.Load() }
 	for hasLine := true; hasLine && canContinue(); {
 		var line []byte
 		var entries []input.Entry
@@ -140,7 +141,7 @@ func (r *remoteRunner) servePipe() {
 		}
 	}
 	r.reportSummary()
-	if r.failed && r.lineNo > 0 && !r.interrupted.Load() {
+	if r.finalVerdict() != verdict.Pass && r.lineNo > 0 && !r.interrupted.Load() {
 		r.reportStop()
 	}
 }
@@ -224,7 +225,7 @@ func (r *remoteRunner) recordFailure(f remote.Failure) {
 	if r.tty != nil {
 		return
 	}
-	r.failed = true
+	r.verdict = max(r.verdict, verdict.OfError(f.Code))
 	r.shown.add(&session.Result{File: "-", Line: r.lineNo, Error: &session.Error{Code: f.Code, Message: f.Message}})
 	if !r.shown.summarize(session.Failure{File: "-", Line: r.lineNo, Code: f.Code, Message: f.Message}) {
 		r.printError(fmt.Sprintf("-:%d: %s: %s", r.lineNo, f.Code, f.Message))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/charmbracelet/x/term"
 
+	"conclave/explain/verdict"
 	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -50,10 +51,11 @@ type runner struct {
 	sess          atomic.Pointer[session.Sessions] // the current run; the signal handler reads it
 	prompt        atomic.Pointer[promptLoop]       // nil until the prompt opens
 	interrupted   atomic.Bool
-	exiting       atomic.Bool           // see closeBeforeExit
-	interruptOnce sync.Once             // guards reportInterrupt
-	onResult      func(*session.Result) // emit, bound once to save an allocation per statement
-	failed        bool
+	exiting       atomic.Bool            // see closeBeforeExit
+	interruptOnce sync.Once              // guards reportInterrupt
+	onResult      func(*session.Result)  // emit, bound once to save an allocation per statement
+	failed        bool                   // input or output has failed
+	verdict       verdict.Verdict        // on all scripts so far
 	inCaption     bool                   // the previous statement of a paged lesson was a non-empty SAY
 	diskError     string                 // the message of the disk failure that has been reported
 	sqlHintShown  bool                   // the hint about multi-line SQL has been shown
@@ -368,14 +370,18 @@ func (r *runner) exitCode() int {
 		}
 		return code
 	}
-	switch {
-	case r.interrupted.Load():
+	if r.interrupted.Load() {
 		r.reportInterrupt()
 		return exitInterrupted
-	case r.failed:
-		return exitFailed
 	}
-	return exitOK
+	return r.finalVerdict().ExitCode()
+}
+
+func (r *runner) finalVerdict() verdict.Verdict {
+	if r.failed {
+		return verdict.Fail
+	}
+	return r.verdict
 }
 
 func (r *runner) reportInterrupt() {

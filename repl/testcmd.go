@@ -1,15 +1,18 @@
 package repl
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	"conclave/engine/errcode"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/scriptrun"
 	"conclave/repl/session"
@@ -33,6 +36,8 @@ type testFailure struct {
 	// replayReport is set if the script is a saved run whose results differ.
 	replayReport []string
 }
+
+func (f *testFailure) verdict() verdict.Verdict { return verdict.OfError(f.Code) }
 
 // fileFailure returns a failure that concerns a whole script.
 func fileFailure(code, message string) *testFailure {
@@ -126,10 +131,14 @@ func findScripts(name string) (files []string, err error) {
 
 // reportTest prints the line for a script, and reports whether it could be written.
 func (r *runner) reportTest(t testOutcome) bool {
-	r.failed = r.failed || t.failure != nil
+	if t.failure != nil {
+		r.verdict = max(r.verdict, t.failure.verdict())
+	}
 	switch {
 	case r.opts.JSON:
 		r.out.lines(t.appendJSON)
+	case t.failure != nil && t.failure.verdict() == verdict.None:
+		r.out.line(lang.Escape("UNKNOWN " + t.path + ": " + t.failure.text))
 	case t.failure != nil:
 		r.out.line(lang.Escape("FAIL " + t.path + ": " + t.failure.text))
 	default:
@@ -240,7 +249,10 @@ func (r *runner) firstFailure(path string, timedOut *atomic.Bool, warnings *test
 	}
 	sess.End()
 	if report := sess.Tooling().ScriptReport(); len(report.Failures) > 0 {
-		f := report.Failures[0]
+		// This is the first violation, or else the first check without a verdict.
+		f := slices.MaxFunc(report.Failures, func(a, b session.Failure) int {
+			return cmp.Compare(verdict.OfError(a.Code), verdict.OfError(b.Code))
+		})
 		return &testFailure{
 			Failure:      f,
 			text:         fmt.Sprintf("%s:%d: %s: %s", f.File, f.Line, f.Code, f.Message),

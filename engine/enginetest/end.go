@@ -118,7 +118,7 @@ func useRange(c *engine.Cluster, r engine.RangeView) error {
 	if err = cmp.Or(err, read(c, key)); err != nil {
 		return err
 	}
-	for _, anomaly := range c.Check(engine.CheckOwn) {
+	for _, anomaly := range c.Tooling().Search(engine.CheckOwn).Anomalies {
 		if slices.Equal(anomaly.Txns, []uint64{id}) {
 			return fmt.Errorf("a new write has the anomaly %s: %v", anomaly.Name, anomaly.Words)
 		}

@@ -2,12 +2,21 @@ package tooling
 
 // Coverage says what a check of a history cannot see. It is zero if the check is complete.
 type Coverage struct {
-	// IsPartial means that transactions ran before the history, in this run or in an earlier one.
-	IsPartial bool
-	// FirstTxn is the first transaction of a partial history, or 0 if that is empty.
+	// HasUncheckedTxns means that transactions of this run are missing, and were never checked.
+	HasUncheckedTxns bool
+	// HasEarlierRuns means that the run has started from the data of a folder.
+	HasEarlierRuns bool
+	// FirstTxn is the first transaction that a check covers. It is 0 if there is none, or if that
+	// has been dropped.
 	FirstTxn uint64
-	// NumOversize counts the transactions whose operations were too large to keep.
-	NumOversize   int
+	// NumDropped counts the transactions that were checked, and then dropped.
+	NumDropped int
+	// SpanningTxn is a transaction that was open when others were dropped, and whose commit may
+	// have closed a cycle through one of those. It is 0 if there is none.
+	SpanningTxn uint64
+	// OversizeTxn is a transaction that was too large for its operations to be kept, and that has
+	// overlapped a writer. It is 0 if there is none.
+	OversizeTxn   uint64
 	UnknownWrites []UnknownWrite // in order of transaction and key
 	// UnexaminedNodes are down, and should have committed writes that no running node shows.
 	UnexaminedNodes []string

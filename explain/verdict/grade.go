@@ -1,6 +1,6 @@
 package verdict
 
-// DroppedEvents means that a task was graded on an event log that lacks some events.
+// DroppedEvents means that a task forbids an event, and that the event log lacks some.
 type DroppedEvents struct{ gap }
 
 // Message implements Limit.

@@ -8,7 +8,7 @@ import (
 
 // This file has the limits of a check of a history.
 
-// PartialHistory means that transactions ran before those of the checked history.
+// PartialHistory means that transactions of the run precede those of the checked history.
 type PartialHistory struct {
 	gap
 	// First is the ID of the first transaction in the history. It is 0 if the history is empty.
@@ -24,15 +24,25 @@ func (l PartialHistory) Message() string {
 	return subject + " were not checked: no earlier history was kept"
 }
 
-// OversizeTxns means that the history lacks the operations of some transactions, because of their size.
-type OversizeTxns struct {
-	gap
-	Count int
+// EarlierRuns means that the run has started from the data of a folder. The transactions that wrote it are
+// no part of this run.
+type EarlierRuns struct {
+	notChecked
+	First uint64 // as in PartialHistory
 }
 
 // Message implements Limit.
-func (l OversizeTxns) Message() string {
-	return "the reads of " + phrase.Count(l.Count, "large transaction") + " were not kept, and were not checked"
+func (l EarlierRuns) Message() string { return PartialHistory{First: l.First}.Message() }
+
+// OversizeTxn means that the history lacks the operations of a transaction that has overlapped a writer.
+type OversizeTxn struct {
+	gap
+	Txn uint64
+}
+
+// Message implements Limit.
+func (l OversizeTxn) Message() string {
+	return "the reads of " + phrase.Txn(l.Txn) + ", which overlapped a writer, were too many to keep, and were not checked"
 }
 
 // UnknownWrites means that transactions whose outcome is unknown have written to nodes that are down.

@@ -40,11 +40,16 @@ func ViolatedInvariants(c *engine.Cluster) (limits []Limit) {
 }
 
 func limitsOfCoverage(coverage tooling.Coverage) (limits []Limit) {
-	if coverage.IsPartial {
+	if coverage.HasUncheckedTxns {
 		limits = append(limits, PartialHistory{First: coverage.FirstTxn})
+	} else if coverage.HasEarlierRuns {
+		limits = append(limits, EarlierRuns{First: coverage.FirstTxn})
 	}
-	if coverage.NumOversize > 0 {
-		limits = append(limits, OversizeTxns{Count: coverage.NumOversize})
+	if coverage.SpanningTxn != 0 {
+		limits = append(limits, SpansCut{Txn: coverage.SpanningTxn})
+	}
+	if coverage.OversizeTxn != 0 {
+		limits = append(limits, OversizeTxn{Txn: coverage.OversizeTxn})
 	}
 	if writes := coverage.UnknownWrites; len(writes) > 0 {
 		limit := UnknownWrites{Count: len(writes), Txn: writes[0].Txn, Key: writes[0].Key}

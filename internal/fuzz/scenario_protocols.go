@@ -100,7 +100,7 @@ func followsFromPartialCommit(kind string) bool {
 // hasPartialCommit reports whether CHECK finds an atomicity violation in a transaction that some
 // node decided to abort.
 func hasPartialCommit(sim *simulation) bool {
-	return slices.ContainsFunc(sim.Cluster().Check(engine.CheckOwn), func(a engine.Anomaly) bool {
+	return slices.ContainsFunc(sim.Cluster().Tooling().Search(engine.CheckOwn).Anomalies, func(a engine.Anomaly) bool {
 		aborts := func(d engine.Decision) bool {
 			return !d.Commit && !d.Guess && slices.Contains(a.Txns, d.Txn)
 		}

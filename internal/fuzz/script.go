@@ -99,7 +99,7 @@ func (sim *simulation) allowsAnomaly() bool {
 	if sim.engineFailed || sim.scenario.allows == nil {
 		return false
 	}
-	found := sim.Cluster().Check(engine.CheckOwn)
+	found := sim.Cluster().Tooling().Search(engine.CheckOwn).Anomalies
 	return len(found) > 0 && !slices.ContainsFunc(found, func(a engine.Anomaly) bool {
 		return !sim.scenario.allows(sim, "CHECK "+a.Name)
 	})

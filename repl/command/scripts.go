@@ -21,7 +21,7 @@ func Scripts() *Command {
 		Help: `conclave: a whole transactional cluster in one process. At its prompt, try HELP.
   conclave [NAME ... | < FILE]  open the prompt, or run .kv files or lessons`,
 		Tail: `Env: CONCLAVE_ACCESSIBLE, CONCLAVE_ASCII, CONCLAVE_HISTORY, CONCLAVE_EDITOR_MODE
-Exit code: 0 ok, 1 failure, 2 bad usage or script, 130 Ctrl-C, 141 closed pipe`,
+Exit code: 0 ok, 1 failure, 2 bad input or no verdict, 130 Ctrl-C, 141 SIGPIPE`,
 		Cluster: true,
 		Data:    true,
 		Flags: func(o *repl.Options, f *flag.FlagSet) {
@@ -55,7 +55,8 @@ func Test() *Command {
 		Help: `Runs the given .kv files, and all .kv files under the given folders (default:
 the current folder), each on a fresh cluster. Prints "ok PATH" or
 "FAIL PATH: file:line: CODE: message" for each. The exit code is 1 if any script
-fails, times out or cannot be parsed, or if there is no script.`,
+fails, times out or cannot be parsed, or if there is no script. Otherwise it is
+2 if a script has no verdict; its line starts with UNKNOWN.`,
 		Cluster: true,
 		Flags: func(o *repl.Options, f *flag.FlagSet) {
 			f.BoolVar(&o.JSON, "json", false, "print one line of JSON for each script")

@@ -358,6 +358,8 @@ func (r *run) checkColumn() string {
 		return strings.Join(r.anomalies, ", ")
 	case r.unchecked:
 		return "no history"
+	case verdict.Judge(false, r.limits) == verdict.None:
+		return "no verdict"
 	}
 	return "pass"
 }

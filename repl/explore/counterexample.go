@@ -115,7 +115,7 @@ func (w *scriptWriter) expectRecoverError(run *runner, tr transition) {
 func (s *search) finalChecks(run *runner) []string {
 	run.checkWaitingExpectations()
 	failedCheck := slices.IndexFunc(s.program.checks, func(check lang.Check) bool {
-		return len(run.cluster.Check(session.LevelOf(check))) > 0
+		return len(run.cluster.Tooling().Search(session.LevelOf(check)).Anomalies) > 0
 	})
 	switch failed := run.unexpected; {
 	case failed != nil && failed.message == s.violation:
@@ -123,7 +123,7 @@ func (s *search) finalChecks(run *runner) []string {
 			return nil // see setupLines
 		}
 		return []string{failed.line()}
-	case len(run.cluster.Check(engine.CheckOwn)) > 0:
+	case len(run.cluster.Tooling().Search(engine.CheckOwn).Anomalies) > 0:
 		return []string{"CHECK"}
 	case failedCheck >= 0:
 		return []string{lang.Canonical(s.program.checks[failedCheck])}

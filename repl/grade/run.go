@@ -316,8 +316,9 @@ func (a *attempt) runTask(t Task) TaskResult {
 		})
 	}
 	forbidsEvent := func(st lang.Statement) bool { return a.rubric.kinds[st.Pos.Line] == kindNoEvent }
-	if slices.ContainsFunc(t.stmts, forbidsEvent) && a.log.hasGap {
-		outcome.addWarning(verdict.DroppedEvents{}.Message())
+	if slices.ContainsFunc(t.stmts, forbidsEvent) && a.log.hasGap && outcome.Passed {
+		reason := verdict.Explain([]verdict.Limit{verdict.DroppedEvents{}}) + "."
+		outcome = TaskResult{Output: reason, Cause: reason}
 	}
 	exceedsLimit := t.hasPatterns && (checks.steps > maxSteps || a.log.hasGap)
 	if !outcome.Passed && exceedsLimit {

@@ -9,7 +9,8 @@ import (
 	"conclave/repl/session"
 )
 
-// This file states the limits of the tasks that have passed. They cost no points.
+// This file states the limits of the tasks that have passed. A CHECK without a verdict is an error, so it
+// meets no expectation of a pass.
 
 // addLimitsOfCheck keeps the limits of r, if it is a CHECK that has found no anomaly.
 func (t *TaskResult) addLimitsOfCheck(r *session.Result) {

@@ -42,7 +42,7 @@ func TestSubmissionCannotHideEvents(t *testing.T) {
 		}
 	}
 	got := gradeText(t, r, t.TempDir(), "LOAD transfer FOR 15s")
-	if got.Score != 1 || !strings.Contains(JSON(r).Row(got), "some events were not checked") {
+	if got.Score != 0 || !strings.Contains(JSON(r).Row(got), "some events were not checked") {
 		t.Errorf("%+v", got)
 	}
 }

@@ -58,7 +58,7 @@ func TestWorkloadsCommitAndClose(t *testing.T) {
 			r.Txn.Pessimistic = keys == "2"
 			f := finish(r)
 			r.cluster.Settle(nil)
-			open, anomalies := r.cluster.TxnViews(), r.cluster.Check(engine.CheckOwn)
+			open, anomalies := r.cluster.TxnViews(), r.cluster.Tooling().Search(engine.CheckOwn).Anomalies
 			if f.Committed == 0 || len(open)+len(anomalies) > 0 || len(r.Intervals()) != 20 {
 				t.Errorf("%s, %s keys: %+v, open %v, anomalies %v", name, keys, f, open, anomalies)
 			}

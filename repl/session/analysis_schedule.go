@@ -138,7 +138,7 @@ func (sr scheduleRunner) answer(r *Result) string {
 
 func (sr scheduleRunner) Check(st lang.Check) string {
 	var found []string
-	for _, a := range sr.s.cluster.Check(LevelOf(st)) {
+	for _, a := range sr.s.cluster.Tooling().Search(LevelOf(st)).Anomalies {
 		var arrows []string
 		for _, edge := range a.Edges {
 			arrows = append(arrows, edge.Format(sr.s.Owner))

@@ -51,6 +51,8 @@ type loadRun struct {
 	call     *callState
 	input    *journal.LoadInput
 	bounded  bool // it has started to discard old versions and history
+	// nextCut is the value of Begun at which the history is next checked and cut.
+	nextCut int
 }
 
 var chartFormats = map[string]func(*load.Report) string{
@@ -174,7 +176,7 @@ func (l *loadRun) addMarks() {
 }
 
 // limitMemory keeps the memory of a long load constant, by discarding old versions and history
-// while it runs. An explicit SET history n is respected.
+// while it runs. It checks the history before it drops any, unless SET history n drops it anyway.
 func (l *loadRun) limitMemory() {
 	set := &l.sessions.settings
 	// Do nothing until the load has begun more transactions than the limit, or if the settings
@@ -185,7 +187,11 @@ func (l *loadRun) limitMemory() {
 	}
 	l.bounded = true
 	l.sessions.cluster.SetKeepVersions(false)
-	l.sessions.limitHistory(cmp.Or(set.History.Max(), loadHistoryLimit))
+	keepsAll := set.History == settings.KeepAll && !l.sessions.config.Tooling.KeepsWholeHistory
+	if keepsAll && l.Begun >= l.nextCut {
+		l.sessions.cluster.Tooling().CheckAndDropHistory(loadHistoryLimit)
+		l.nextCut = l.Begun + loadHistoryLimit
+	}
 }
 
 // end stops the load, restores the retention settings, and returns the report.
@@ -196,7 +202,6 @@ func (l *loadRun) end() *load.Report {
 	s.settle(nil)
 	if l.bounded {
 		s.cluster.SetKeepVersions(!s.settings.GC)
-		s.limitHistory(s.settings.History.Max())
 		l.call.Note("old versions and history were dropped; a high SET history n keeps them")
 	}
 	return report

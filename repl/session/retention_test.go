@@ -104,8 +104,8 @@ func TestCheckNotesPartialHistory(t *testing.T) {
 	writeMany(t, s, 0, 1000)
 	r := s.Execute(parse(t, "CHECK")[0], Place{File: "-"})[0]
 	first := s.Cluster().History().Txns[0].ID
-	want := fmt.Sprintf("transactions before T%d were not checked: no earlier history was kept", first)
-	if r.Error != nil || len(r.Warnings) != 1 || r.Warnings[0].Message != want || first < 800 {
+	want := fmt.Sprintf("no verdict: transactions before T%d were not checked: no earlier history was kept.", first)
+	if r.Error == nil || r.Error.Code != errcode.NotChecked || r.Error.Message != want || first < 800 {
 		t.Errorf("%v %v, want %q", r.Error, r.Warnings, want)
 	}
 	want = fmt.Sprintf("from T%d on: no earlier history was kept", first)

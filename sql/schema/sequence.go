@@ -6,6 +6,7 @@ import (
 	"math"
 	"math/big"
 	"strconv"
+	"strings"
 
 	"conclave/sql/parse"
 	"conclave/sql/sqlerr"
@@ -69,6 +70,12 @@ func ColumnWithCounter(t *Table, key string) int {
 
 // SequencePrefix returns the prefix of the keys of the table's sequences.
 func (t *Table) SequencePrefix() string { return t.Name + "#/" }
+
+// IsSequenceKey reports whether a key has the form of a SequenceKey.
+func IsSequenceKey(key string) bool {
+	table, _, hasSlash := strings.Cut(key, "/")
+	return hasSlash && strings.HasSuffix(table, "#")
+}
 
 // SequenceName returns the name of a column's sequence in its schema.
 func (t *Table) SequenceName(c *Column) string {

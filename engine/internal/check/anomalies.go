@@ -97,7 +97,7 @@ func checkerFor(h *History) *Checker {
 // afterwards.
 func (c *Checker) Anomalies(level Level) []Anomaly {
 	found, _ := c.search(func() *analysis { return c.newFastestAnalysis(level) })
-	return found
+	return c.withDropped(level, found)
 }
 
 // newFastestAnalysis returns an analysis that uses the reduced graph if that saves time.

@@ -24,6 +24,7 @@ type Checker struct {
 	hasUntestedVersions bool
 
 	partial     bool
+	dropped     *Dropped // nil unless the history continues one that was checked and cut
 	txns        []txn
 	periods     []period         // of each transaction
 	sparseIndex map[uint64]int32 // by ID, for transactions whose IDs are not consecutive

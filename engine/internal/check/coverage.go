@@ -8,7 +8,7 @@ import (
 
 // CoverageOf returns what Anomalies cannot see in a history.
 func CoverageOf(h *History) tooling.Coverage {
-	coverage := tooling.Coverage{IsPartial: h.Partial}
+	coverage := tooling.Coverage{HasUncheckedTxns: h.Partial}
 	if h.Partial && len(h.Txns) > 0 {
 		coverage.FirstTxn = h.Txns[0].ID
 	}

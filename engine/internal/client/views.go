@@ -114,8 +114,11 @@ func (c *Clients) Status(number uint64) (view.Status, error) {
 	return c.History.Status(id, c.mayStillCommit(id)), nil
 }
 
-// Outcome is a cheaper Status for a transaction that exists; see history.Store.Outcome.
+// Outcome is a cheaper Status; see history.Store.Outcome.
 func (c *Clients) Outcome(id base.TxnID) string {
+	if !c.hasBegun(id) {
+		return view.OutcomeUnknown
+	}
 	return c.History.Outcome(id, c.mayStillCommit(id))
 }
 

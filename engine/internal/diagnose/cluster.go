@@ -76,16 +76,16 @@ func (c cluster) Range(name string) (r repair.Range) {
 	} else {
 		r.Voters = Names(w.Voters(id)...)
 	}
-	if hasLostRange(w, id) {
+	if HasLostRange(w, id) {
 		r.LostBy = home.String()
 	}
 	return r
 }
 
-// hasLostRange reports whether the node of a range is up, but does not have the range as the
+// HasLostRange reports whether the node of a range is up, but does not have the range as the
 // directory describes it. Recovery truncates a corrupt last record as if it were torn (rule W2 in
 // protocol.md), and that record can be a SPLIT, or the last configuration of a MOVE.
-func hasLostRange(w *node.World, id base.RangeID) bool {
+func HasLostRange(w *node.World, id base.RangeID) bool {
 	d := w.Shared.Directory.ByID(id)
 	if w.Nodes[d.Node].State != node.Up {
 		return false

@@ -1,6 +1,11 @@
 package history
 
-import "conclave/engine/internal/txn"
+import (
+	"slices"
+
+	"conclave/engine/internal/txn"
+	"conclave/engine/operation"
+)
 
 // A limit on the number of transactions does not bound the size of the history, because one scan or
 // commit can involve a million keys. A budget does, in three ways:
@@ -14,6 +19,8 @@ import "conclave/engine/internal/txn"
 type budget struct {
 	max   int64
 	spent int64 // by all operations and log records so far, including dropped ones
+	// isCounter, which may be nil, selects the keys whose writes change no read of a transaction.
+	isCounter func(key string) bool
 }
 
 // itemBytes estimates the size of an operation or of a result of a scan, without key and value.
@@ -29,6 +36,9 @@ func (st *Store) SetMaxBytes(n int) {
 		st.attachBudget()
 	}
 }
+
+// SetCounterKeys sets budget.isCounter. The history must have a budget.
+func (st *Store) SetCounterKeys(isCounter func(key string) bool) { st.budget.isCounter = isCounter }
 
 // attachBudget makes the recorder and the decision log charge the budget, if there is one.
 func (st *Store) attachBudget() {
@@ -81,6 +91,9 @@ func (st *Store) admitRecord(bytes int) bool {
 // charge adds an operation to the budget, and reports whether it is to be recorded.
 func (l *TxnLog) charge(op *txn.Op, reply *txn.Reply) bool {
 	if l.bytes == oversize {
+		if operation.Of(op.Kind).Writes() {
+			l.noteOversizeWrite()
+		}
 		return false
 	}
 	bytes := itemBytes + len(op.Key) + len(op.Value) + len(reply.Version.Value.Data)
@@ -89,8 +102,9 @@ func (l *TxnLog) charge(op *txn.Op, reply *txn.Reply) bool {
 	}
 	b := l.chunk.budget
 	if int64(l.bytes)+int64(bytes) > b.max/16 {
+		hasWritten := operation.Of(op.Kind).Writes() || slices.ContainsFunc(l.txn().Ops, b.writesData)
+		l.chunk.oversize = append(l.chunk.oversize, oversizeTxn{l.txn().ID, hasWritten})
 		l.txn().Ops, l.bytes = nil, oversize
-		l.chunk.oversize++
 		return false
 	}
 	l.bytes += int32(bytes)
@@ -102,7 +116,7 @@ func (l *TxnLog) charge(op *txn.Op, reply *txn.Reply) bool {
 func (st *Store) OversizeTxns() (n int) {
 	if st.recorder != nil {
 		for _, c := range st.recorder.chunks {
-			n += c.oversize
+			n += len(c.oversize)
 		}
 	}
 	return n

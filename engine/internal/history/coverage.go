@@ -12,11 +12,15 @@ func (st *Store) Coverage() (coverage tooling.Coverage) {
 	if st.recorder == nil {
 		return coverage
 	}
-	coverage.IsPartial = st.hasPriorVersions()
-	if txns, first, _ := st.Span(); coverage.IsPartial && txns > 0 {
+	coverage.HasUncheckedTxns = st.recorder.hasUncheckedTxns()
+	coverage.HasEarlierRuns = st.recoveredTxn > 0
+	if dropped := st.recorder.dropped; dropped != nil {
+		coverage.NumDropped = dropped.count
+		coverage.SpanningTxn = st.firstSpanningCommit()
+	} else if txns, first, _ := st.Span(); txns > 0 {
 		coverage.FirstTxn = first
 	}
-	coverage.NumOversize = st.OversizeTxns()
+	coverage.OversizeTxn = st.recorder.firstOverlappingOversizeTxn()
 	if st.hasDownRange() {
 		if checker := st.NewChecker(); checker != nil {
 			coverage.UnknownWrites = checker.UnknownWrites()

@@ -4,6 +4,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/check"
 	"conclave/engine/internal/codec"
+	"conclave/engine/internal/diagnose"
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/trace"
 	"conclave/engine/internal/wal"
@@ -47,6 +48,9 @@ func (st *Store) NewChecker() *check.Checker {
 	}
 	checker := check.NewChecker(st.recorder.count, st.hasPriorVersions())
 	checker.CancelWhen(st.Cancelled)
+	if dropped := st.recorder.dropped; dropped != nil {
+		checker.Continue(dropped.findings)
+	}
 	st.recorder.each(checker.AddTxn, make([]check.Op, 0, 8))
 	if !st.exportNodes(checker) {
 		return nil
@@ -158,6 +162,8 @@ func (st *Store) exportRange(out sink, d ranges.Descriptor) {
 		r, v.Node = diverged, diverged.Node.String()
 	}
 	if r == nil {
+		// A running node that has lost the range has lost all its versions.
+		v.Down = !diagnose.HasLostRange(st.World, d.ID)
 		out.AddRange(&v)
 		return
 	}

@@ -19,16 +19,17 @@ import (
 // ended is packed into bytes, and is decoded on each read.
 type recorder struct {
 	chunks  []*chunk
-	full    []*chunk    // full but not packed, because a transaction is still open
-	first   uint64      // serial number of the first transaction
-	count   int         // number of transactions
-	limit   int         // transactions to retain; 0 is unlimited
-	partial bool        // earlier transactions are missing
-	clock   uint64      // logical clock; ticks when a transaction begins or ends
-	packed  blobs.List  // the packed chunks
-	spare   []check.Txn // buffer of a packed chunk, for reuse
-	scratch []byte      // in which chunks are packed
-	budget  *budget     // may be nil
+	full    []*chunk     // full but not packed, because a transaction is still open
+	first   uint64       // serial number of the first transaction
+	count   int          // number of transactions
+	limit   int          // transactions to retain; 0 is unlimited
+	partial bool         // earlier transactions are missing
+	clock   uint64       // logical clock; ticks when a transaction begins or ends
+	packed  blobs.List   // the packed chunks
+	spare   []check.Txn  // buffer of a packed chunk, for reuse
+	scratch []byte       // in which chunks are packed
+	budget  *budget      // may be nil
+	dropped *droppedTxns // nil until CheckAndDrop has dropped some
 
 	scratchRefs []opRefs // for chunk.takeRefs
 	reserved    base.ReservedIDs
@@ -52,7 +53,7 @@ type chunk struct {
 	// These are budget.spent and recorder.packed.End() when the chunk was started.
 	spentBefore  int64
 	packedBefore int
-	oversize     int // number of transactions whose operations were too large to keep
+	oversize     []oversizeTxn
 }
 
 var checkLevels = [...]check.Level{
@@ -301,6 +302,9 @@ func readOf(key string, v base.Version, readTS uint64) check.Op {
 
 // end records the outcome that is reported to the transaction's client.
 func (r *recorder) end(log *TxnLog, outcome check.Outcome, ts base.TS) {
+	if r.dropped != nil && log.chunk != nil {
+		r.dropped.end(log.txn().ID, outcome)
+	}
 	if log.IsRecorded() {
 		log.chunk.open--
 		r.clock++

@@ -19,6 +19,7 @@ import (
 	"conclave/repl/session"
 	"conclave/repl/session/live"
 	"conclave/sql/catalog"
+	"conclave/sql/schema"
 )
 
 // historyBytes makes CHECK cover fewer transactions, if they read or write many rows.
@@ -81,7 +82,7 @@ func (l *language) Start() (database.Console, error) {
 	}
 	c.sessions.Tooling().ReviewSets(c.reviewSet)
 	c.sessions.Tooling().EnableAutomaticGC()
-	c.Cluster().Tooling().LimitHistoryBytes(historyBytes)
+	c.limitHistoryBytes()
 	return c, nil
 }
 
@@ -121,7 +122,7 @@ func (c *console) Source(file string) (err error) {
 		}
 	})
 	if c.Cluster() != before { // the file has run CLUSTER
-		c.Cluster().Tooling().LimitHistoryBytes(historyBytes)
+		c.limitHistoryBytes()
 	}
 	return err
 }
@@ -159,4 +160,10 @@ func (c *console) route(r *session.Result) {
 	case r.Status != session.Waiting:
 		s.deliver(r)
 	}
+}
+
+// limitHistoryBytes gives the history of the current cluster its budget.
+func (c *console) limitHistoryBytes() {
+	c.Cluster().Tooling().LimitHistoryBytes(historyBytes)
+	c.Cluster().Tooling().SetCounterKeys(schema.IsSequenceKey)
 }

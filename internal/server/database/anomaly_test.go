@@ -78,10 +78,9 @@ func TestWhichLevelAllowsAnAnomaly(t *testing.T) {
 
 func TestFindingsAddUp(t *testing.T) {
 	var all findings
-	all.add(findings{checked: 2, oversize: 1})
-	all.add(findings{checked: 3, oversize: 2})
-	if got := all.text(DefaultLevel, true); !strings.Contains(got, "in 5 transactions") ||
-		!strings.Contains(got, "the reads of 3 transactions") {
+	all.add(findings{checked: 2})
+	all.add(findings{checked: 3})
+	if got := all.text(DefaultLevel, true); !strings.Contains(got, "in 5 transactions") {
 		t.Error(got)
 	}
 }

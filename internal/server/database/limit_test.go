@@ -141,7 +141,7 @@ func (s sqlStore) hasCycleAfter(query, change string) bool {
 	s.run("a", s.begin+"; "+query)
 	s.run("b", s.begin+"; SELECT n FROM flag WHERE id = 0; "+change+"; COMMIT")
 	s.run("a", "UPDATE flag SET n = 1 WHERE id = 0; COMMIT")
-	return s.cluster.Check(engine.CheckSerializable) != nil
+	return s.cluster.Tooling().Search(engine.CheckSerializable).Anomalies != nil
 }
 
 // A query depends on the last row that it has consumed, and not on the next one. A saved history, which
@@ -372,7 +372,7 @@ func TestCheckMissesNoAnomalyOfRandomSQL(t *testing.T) {
 			script := newScriptGenerator(seed).script()
 			withStore(t, func(store sqlStore) {
 				results := script.runConcurrently(store)
-				if store.cluster.Check(engine.CheckSerializable) != nil {
+				if store.cluster.Tooling().Search(engine.CheckSerializable).Anomalies != nil {
 					return
 				}
 				numPassed++

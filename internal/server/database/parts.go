@@ -20,8 +20,7 @@ const maxGrowth = 125
 
 // partChecker checks the history of one cluster in parts. DB's mutex guards it.
 type partChecker struct {
-	db *DB
-	// found counts only the dropped oversize transactions, until finish adds the others.
+	db    *DB
 	found findings
 	// names has the names of the anomalies in found. As in one check, each name is reported once.
 	names    []string
@@ -55,11 +54,9 @@ func (p *partChecker) cut() {
 	db, cluster := p.db, p.db.cluster()
 	db.resolveOutcomes()
 	p.checkInvariants()
-	before := db.historySize()
 	limits := verdict.LimitsOf(cluster)
 	search, spanning := cluster.Tooling().CutHistory(levels[db.config.Level])
 	kept := db.historySize()
-	p.found.oversize += before.oversize - kept.oversize
 	p.addAnomalies(search)
 	p.spanning.add(db, spanning)
 	// A later part can still check the unknown writes of a transaction that is kept.
@@ -67,6 +64,9 @@ func (p *partChecker) cut() {
 	for _, limit := range limits {
 		if writes, ok := limit.(verdict.UnknownWrites); ok && (writes.Txn < firstKept || kept.checked == 0) {
 			p.found.addLimits(writes)
+		}
+		if _, isOversize := limit.(verdict.OversizeTxn); isOversize {
+			p.found.addLimits(limit)
 		}
 	}
 }

@@ -89,7 +89,7 @@ func TestRowChangesBeforeItsLock(t *testing.T) {
 				s.run("a", "COMMIT")
 				result := <-done
 				s.run("b", "COMMIT")
-				if found := s.cluster.Check(engine.CheckSerializable); (found != nil) != c.wantCycle {
+				if found := s.cluster.Tooling().Search(engine.CheckSerializable).Anomalies; (found != nil) != c.wantCycle {
 					t.Errorf("%s: %+v returned %+v, and CHECK %v", name, c, result, found)
 				}
 			})
@@ -102,7 +102,7 @@ func TestDependencyThroughAbsentEntry(t *testing.T) {
 	const seat = "SELECT id FROM j WHERE g = 5 AND n = 7"
 	for name, withStore := range sqlStores {
 		check := func(s sqlStore, n int, edge string) {
-			found := fmt.Sprint(s.cluster.Check(engine.CheckSerializable))
+			found := fmt.Sprint(s.cluster.Tooling().Search(engine.CheckSerializable).Anomalies)
 			if (found != "[]") != (n == 7) || (n == 7 && !strings.Contains(found, edge)) {
 				t.Errorf("%s, with n = %d: %s", name, n, found)
 			}
@@ -162,7 +162,7 @@ func TestReadsAroundAChange(t *testing.T) {
 					s.run("a", c.after+"; COMMIT")
 					s.cluster.LimitHistory(1)
 					_, _, isPartial := s.cluster.HistorySpan()
-					found := s.cluster.Check(engine.CheckSerializable)
+					found := s.cluster.Tooling().Search(engine.CheckSerializable).Anomalies
 					if (found != nil) != c.wantCycle || isPartial != dropsSetup {
 						t.Errorf("%s, partial history %v: %+v: found %v", name, isPartial, c, found)
 					}

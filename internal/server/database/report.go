@@ -37,18 +37,16 @@ func ParseLevel(name string) (Level, bool) {
 
 // findings is the result of checking one or more histories.
 type findings struct {
-	anomalies []string        // a paragraph for each
-	checked   int             // transactions
-	oversize  int             // those of them whose reads were too many to keep
-	partial   bool            // earlier transactions were no longer in the history
-	limits    []verdict.Limit // besides oversize and partial
+	anomalies []string // a paragraph for each
+	checked   int      // transactions
+	partial   bool     // earlier transactions were no longer in the history
+	limits    []verdict.Limit
 }
 
 func (f *findings) add(more findings) {
 	f.anomalies = append(f.anomalies, more.anomalies...)
 	f.anomalies = f.anomalies[:min(len(f.anomalies), fault.MaxReported)]
 	f.checked += more.checked
-	f.oversize += more.oversize
 	f.partial = f.partial || more.partial
 	f.addLimits(more.limits...)
 }
@@ -60,7 +58,9 @@ const maxLimits = 20
 func (f *findings) addLimits(limits ...verdict.Limit) {
 	for _, limit := range limits {
 		isSame := func(other verdict.Limit) bool { return verdict.Equal(other, limit) }
-		if len(f.limits) < maxLimits && !slices.ContainsFunc(f.limits, isSame) {
+		isFirstGap := limit.IsGap() && !slices.ContainsFunc(f.limits, verdict.Limit.IsGap)
+		hasRoom := len(f.limits) < maxLimits || isFirstGap
+		if hasRoom && !slices.ContainsFunc(f.limits, isSame) {
 			f.limits = append(f.limits, limit)
 		}
 	}
@@ -83,10 +83,6 @@ func (f *findings) text(level Level, checked bool) string {
 			span = "the last " + span + "; earlier ones were not kept"
 		}
 		fmt.Fprintf(&b, "check at level %s: %s in %s\n", level, outcome, span)
-		if f.oversize > 0 {
-			fmt.Fprintf(&b, "not checked, because of their size: the reads of %s\n",
-				phrase.Count(f.oversize, "transaction"))
-		}
 		for _, limit := range f.limits {
 			b.WriteString(kvtext.Escape(verdict.Line(limit)) + "\n")
 		}
@@ -112,25 +108,25 @@ func (db *DB) finalFindings() findings {
 // historySize returns findings that count the transactions in the history.
 func (db *DB) historySize() (f findings) {
 	f.checked, _, _ = db.cluster().HistorySpan()
-	f.oversize = db.cluster().Tooling().OversizeTxns()
 	return f
 }
 
 // missingStart returns findings that say so if transactions ran before those of the history.
 func (db *DB) missingStart() (f findings) {
 	_, _, f.partial = db.cluster().HistorySpan()
-	isReopened := !f.partial && db.cluster().Tooling().Coverage().IsPartial
-	if isReopened || !db.cluster().HasHistory() {
+	if !db.cluster().HasHistory() {
 		f.addLimits(verdict.PartialHistory{})
+	} else if !f.partial && db.cluster().Tooling().Coverage().HasEarlierRuns {
+		f.addLimits(verdict.EarlierRuns{})
 	}
 	return f
 }
 
-// limitsOfState returns the limits of a check that neither historySize nor missingStart covers.
+// limitsOfState returns the limits of a check that missingStart does not cover.
 func (db *DB) limitsOfState() (limits []verdict.Limit) {
 	for _, limit := range verdict.LimitsOf(db.cluster()) {
 		switch limit.(type) {
-		case verdict.PartialHistory, verdict.OversizeTxns:
+		case verdict.PartialHistory, verdict.EarlierRuns:
 		default:
 			limits = append(limits, limit)
 		}
@@ -162,6 +158,9 @@ func (db *DB) runCheck(level Level, client Client) (string, *sqlerr.Error) {
 	db.resolveOutcomes()
 	found := db.historySize()
 	found.add(db.missingStart())
+	if found.partial {
+		found.addLimits(verdict.PartialHistory{})
+	}
 	found.addLimits(db.limitsOfState()...)
 	if paragraph := db.describeInvariants(); paragraph != "" {
 		found.anomalies = append(found.anomalies, paragraph)

@@ -89,11 +89,14 @@ func TestPagedUpdate(t *testing.T) {
 	a.script("COMMIT; SELECT sum(balance) FROM accounts => 1007")
 }
 
-func TestReportCountsOversizeTxns(t *testing.T) {
-	c := startServer(t, Config{}).connect()
-	c.script(`CREATE TABLE t (v text) => CREATE TABLE
-		INSERT INTO t SELECT repeat('x', 50000) FROM generate_series(1, 90) => INSERT 0 90
-		CHECK => ~no anomaly in 5 transactions,not checked, because of their size: the reads of 1 t`)
+func TestOversizeTxnCountsIfItOverlapsAWriter(t *testing.T) {
+	const insert = "INSERT INTO t (v) SELECT repeat('x', 50000) FROM generate_series(1, 90) => INSERT 0 90"
+	s := startServer(t, Config{})
+	a, b := s.connect(), s.connect()
+	a.script("CREATE TABLE t (id serial, v text) => CREATE TABLE\n" + insert + "\nCHECK => ~no anomaly")
+	a.script("BEGIN => BEGIN\n" + insert)
+	b.script("UPDATE accounts SET balance = 0 WHERE id = 1 => UPDATE 1")
+	a.script("COMMIT => COMMIT\nCHECK => ~NO VERDICT,overlapped a writer")
 }
 
 // A crash fault whose commit misses its crash point removes only its own armed crash point.

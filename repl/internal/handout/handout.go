@@ -212,7 +212,7 @@ func describeAnomalies(c *engine.Cluster, names txnname.Namer) map[uint64][]stri
 	if !c.HasHistory() {
 		return notes
 	}
-	for _, a := range c.Check(engine.CheckStrictSerializable) {
+	for _, a := range c.Tooling().Search(engine.CheckStrictSerializable).Anomalies {
 		for _, e := range a.Edges {
 			if notes[e.From] == nil && len(a.Edges) > 1 {
 				notes[e.From] = []string{

@@ -4,6 +4,8 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/explain/verdict"
+	"conclave/repl/lang/warning"
+	"conclave/repl/session/internal/stmt"
 )
 
 // checkLimits returns what CHECK could not see. For a pass, it adds the damage that is no anomaly of the history.
@@ -40,4 +42,18 @@ func (in *Inspector) unloggedAborts() (limits []verdict.Limit) {
 		}
 	}
 	return limits
+}
+
+// numDropped returns the number of transactions that a LOAD has checked, and then dropped.
+func (in *Inspector) numDropped() int {
+	if in.Cluster == nil {
+		return 0
+	}
+	return in.Cluster.Tooling().Coverage().NumDropped
+}
+
+func warnOf(x *stmt.Call, limits []verdict.Limit) {
+	for _, limit := range limits {
+		x.Warn(warning.ForLimit(limit))
+	}
 }

@@ -14,7 +14,6 @@ import (
 	"conclave/explain/verdict"
 	"conclave/repl/history"
 	"conclave/repl/lang"
-	"conclave/repl/lang/warning"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
@@ -69,9 +68,13 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 		}
 		x.Result.Anomalies = append(x.Result.Anomalies, found)
 	}
-	for _, limit := range limits {
-		x.Warn(warning.ForLimit(limit))
+	hasViolation := len(anomalies) > 0 || (in.Cluster != nil && verdict.ViolatedInvariants(in.Cluster) != nil)
+	if verdict.Judge(hasViolation, limits) == verdict.None {
+		x.Result.Anomalies = nil // an empty list is a pass
+		warnOf(x, verdict.WithoutGaps(limits))
+		return errs.New(errcode.NotChecked, "%s.", verdict.Explain(limits))
 	}
+	warnOf(x, limits)
 	if len(anomalies) == 0 && in.Cluster != nil {
 		if violated := verdict.ViolatedInvariants(in.Cluster); violated != nil {
 			x.Result.Anomalies = nil // an empty list is a pass
@@ -79,9 +82,9 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 		}
 	}
 	if len(x.Result.Anomalies) == 0 {
-		x.Tell("no anomaly in " + phrase.Count(txns, "transaction"))
+		x.Tell("no anomaly in " + phrase.Count(txns+in.numDropped(), "transaction"))
 		mayHint := LevelOf(st) == engine.CheckOwn && strings.HasPrefix(x.Result.File, stmt.Interactive)
-		if mayHint && txns <= largeHistory && len(in.Records.Check(engine.CheckSerializable)) > 0 {
+		if mayHint && txns <= largeHistory && len(in.search(engine.CheckSerializable).Anomalies) > 0 {
 			x.Note("at their own isolation levels; CHECK SERIALIZABLE fails")
 		}
 		return nil
