@@ -287,5 +287,9 @@ func handleExpect(s *Sessions, call *callState, st lang.Expect) *Error {
 		current.WaitsFor = w.waitsFor()
 		last = &current
 	}
+	if last.Error != nil && last.Error.Code == errcode.NotChecked { // it is unknown whether st holds
+		s.matchError(call.client, lang.ExpectError(errcode.NotChecked))
+		return errs.New(errcode.NotChecked, "%s", last.Error.Message)
+	}
 	return errs.New(errcode.Expectation, "%s", last.Mismatch(st))
 }
