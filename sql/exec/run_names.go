@@ -171,6 +171,10 @@ func (c resolver) isTaken(prefix, name string) bool {
 
 // Table implements bind.Catalog.
 func (c resolver) Table(name parse.Name) (*schema.Table, *sqlerr.Error) {
+	// Only the server has a lock for a plain read, and CREATE TABLE AS must hold one.
+	if r := c.exec; r.isBinding && r.ddl != nil && !r.isOnServer() {
+		r.lockShared(c.locate(name))
+	}
 	switch t := c.exec.object(c.locate(name)); {
 	case t.IsTable():
 		return t, nil
