@@ -91,8 +91,8 @@ var sqlRows = []Row{
 	{Form: "LOCK TABLE t, ... [IN mode MODE] [NOWAIT]", Stmt: LockTable{},
 		Does: Transactional | Steps | Portable,
 		Text: "Excludes other writers of the tables until the transaction ends. In the postgres " +
-			"dialect they wait; otherwise the second to commit fails. Under READ COMMITTED the holder " +
-			"then fails only if its DDL would damage their rows, or remove a change that its copy has missed.",
+			"dialect they wait; otherwise the second to commit fails, as it does beside a writer " +
+			"of a table that a foreign key links.",
 		Example: exampleTable + "BEGIN; LOCK TABLE t; COMMIT"},
 	{Form: "PREPARE name [(type, ...)] AS statement", Stmt: PrepareAs{},
 		Does: Transactional | Portable,
