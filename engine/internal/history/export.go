@@ -173,7 +173,8 @@ func (st *Store) exportRange(out sink, d ranges.Descriptor) {
 	}
 	out.AddRange(&v)
 	var item check.Item
-	r.Versions(r.Span, func(key string, version base.Version) {
+	// After a lost SPLIT, r still has keys that no request can reach.
+	r.Versions(d.Span, func(key string, version base.Version) {
 		item = itemOf(key, version)
 		out.AddVersion(&item)
 	})

@@ -96,7 +96,7 @@ func TestOversizeTxnCountsIfItOverlapsAWriter(t *testing.T) {
 	a.script("CREATE TABLE t (id serial, v text) => CREATE TABLE\n" + insert + "\nCHECK => ~no anomaly")
 	a.script("BEGIN => BEGIN\n" + insert)
 	b.script("UPDATE accounts SET balance = 0 WHERE id = 1 => UPDATE 1")
-	a.script("COMMIT => COMMIT\nCHECK => ~NO VERDICT,overlapped a writer")
+	a.script("COMMIT => COMMIT\nCHECK => ~which overlapped a writer")
 }
 
 // A crash fault whose commit misses its crash point removes only its own armed crash point.
