@@ -105,7 +105,7 @@ func TestSuiteFile(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := fmt.Sprint(opts.Names, opts.Commands, opts.Ignore, *opts.Preemptions, opts.Timeout, opts.Policy, opts.Init)
-		want := "[zebra ant] [é b] [stdout log] 0 1ns {[] [error partial] true} [" + opts.Dir + "/db/schema.sql]"
+		want := "[zebra ant] [é b] [stdout log] 0 1ns {[] [error partial] true false} [" + opts.Dir + "/db/schema.sql]"
 		if got != want || opts.Dir != filepath.Dir(opts.Suite) {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
