@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"sync/atomic"
 
 	"conclave/engine/errcode"
@@ -124,8 +123,6 @@ func (r *remoteRunner) servePipe() {
 		var entries []input.Entry
 		line, hasLine = lines.next()
 		switch {
-		case hasLine && reader.NumLines() == 0:
-			entries = reader.Add(strings.TrimPrefix(string(line), "\ufeff"))
 		case hasLine:
 			entries = reader.Add(string(line))
 		case errors.Is(lines.err, io.EOF):

@@ -87,7 +87,7 @@ func (o *Options) fixInFile(e *lang.Error) string {
 // errors, so that one run reports their wrong IDs too.
 func firstValidStatements(src []byte) (valid []lang.Statement) {
 	const maxLines = 1000
-	text := strings.TrimPrefix(string(textfile.Decode(src)), "\uFEFF")
+	text := string(textfile.Decode(src))
 	lines := strings.SplitN(text, "\n", maxLines+1)
 	for i, line := range lines[:min(len(lines), maxLines)] {
 		stmts, _ := lang.ParseLine(line, i+1)

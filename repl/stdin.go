@@ -1,7 +1,6 @@
 package repl
 
 import (
-	"bytes"
 	"errors"
 	"io"
 	"slices"
@@ -86,12 +85,11 @@ func (r *runner) countRest(in *statementReader) bool {
 
 // statementReader parses standard input line by line.
 type statementReader struct {
-	lines      *lineReader
-	migrator   lang.Migrator
-	reader     input.Reader
-	hasStarted bool               // the first line has been read
-	hasEnded   bool               // the input has no more lines
-	ahead      [][]lang.Statement // the units that have been parsed, and not yet returned
+	lines    *lineReader
+	migrator lang.Migrator
+	reader   input.Reader
+	hasEnded bool               // the input has no more lines
+	ahead    [][]lang.Statement // the units that have been parsed, and not yet returned
 }
 
 // next returns the statements of the next unit, or false if the input has ended. The slice is valid
@@ -128,10 +126,6 @@ func (in *statementReader) readLines() []string {
 	if !more {
 		in.hasEnded = true
 		return in.migrator.End()
-	}
-	if !in.hasStarted {
-		in.hasStarted = true
-		line = bytes.TrimPrefix(line, []byte("\ufeff"))
 	}
 	return in.migrator.Add(string(line))
 }

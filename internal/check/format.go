@@ -14,6 +14,7 @@ import (
 	"golang.org/x/text/transform"
 
 	"conclave/internal/check/jepsen"
+	"conclave/util/text/textfile"
 )
 
 // format is the format of a history file.
@@ -108,7 +109,7 @@ func readJepsen(in io.Reader, f format) (*jepsen.History, error) {
 	return h, err
 }
 
-// utf8Reader reads from a UTF-8 validator, and adds the line number to its error.
+// utf8Reader reads from a UTF-8 validator, and adds the line number to its error. It also refuses NUL.
 type utf8Reader struct {
 	in       io.Reader
 	newlines int
@@ -117,6 +118,9 @@ type utf8Reader struct {
 
 func (r *utf8Reader) Read(p []byte) (int, error) {
 	n, err := r.in.Read(p)
+	if i := bytes.IndexByte(p[:n], 0); i >= 0 {
+		n, err = i, &textfile.Error{Line: r.newlines + bytes.Count(p[:i], []byte("\n")) + 1, IsNUL: true}
+	}
 	r.newlines += bytes.Count(p[:n], []byte("\n"))
 	if errors.Is(err, encoding.ErrInvalidUTF8) {
 		err = fmt.Errorf("line %d: invalid UTF-8: save the history as UTF-8", r.newlines+1)

@@ -9,9 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
 	"conclave/engine"
 	anomalykind "conclave/engine/protocol/anomaly"
 	"conclave/explain/verdict"
@@ -21,6 +18,7 @@ import (
 	"conclave/repl/result"
 	"conclave/util/osfile/paths"
 	"conclave/util/text/phrase"
+	"conclave/util/text/textfile"
 )
 
 // levels maps the values of --level to levels for conclave's own history format.
@@ -66,8 +64,7 @@ func checkFile(o *repl.Options, name, level string) (*report, error) {
 		defer f.Close()
 		in = f
 	}
-	decoded := transform.NewReader(in, unicode.BOMOverride(transform.Nop)) // accept a BOM and UTF-16
-	buffered := bufio.NewReaderSize(decoded, 1<<16)
+	buffered := bufio.NewReaderSize(textfile.NewReader(in), 1<<16)
 	if f := detectFormat(buffered); f != native {
 		return checkJepsen(buffered, f, level)
 	}

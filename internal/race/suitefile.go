@@ -75,8 +75,12 @@ func readSuite(path string) (*suiteFile, error) {
 	if err != nil {
 		return nil, err
 	}
+	src = textfile.Decode(src)
+	if bad := textfile.Check(src); bad != nil {
+		return nil, bad
+	}
 	var values map[string]toml.Primitive
-	meta, err := toml.Decode(string(textfile.Decode(src)), &values)
+	meta, err := toml.Decode(string(src), &values)
 	if err != nil {
 		return nil, err
 	}

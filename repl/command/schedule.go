@@ -9,10 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/charmbracelet/x/term"
-	"golang.org/x/text/encoding/charmap"
 
 	"conclave/repl"
 	"conclave/repl/lang"
@@ -123,7 +121,7 @@ func readSchedules(stdin *os.File, text string, isStdin bool) (in scheduleInput,
 	return in, errors.New("SYNTAX: " + syntaxErr.Message)
 }
 
-// readExercise returns the text of a file that is in UTF-8, UTF-16 or Windows-1252.
+// readExercise returns the text of a file that is in UTF-8 or UTF-16.
 func readExercise(f *os.File) (string, error) {
 	const maxRead = 1 << 20 // more than the reader accepts
 	if term.IsTerminal(f.Fd()) {
@@ -133,13 +131,11 @@ func readExercise(f *os.File) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if data = textfile.Decode(data); !utf8.Valid(data) {
-		data, err = charmap.Windows1252.NewDecoder().Bytes(data)
+	data = textfile.Decode(data)
+	if bad := textfile.Check(data); bad != nil {
+		return "", bad
 	}
-	if slices.Contains(data, 0) {
-		return "", errors.New("the exercise is not plain text: save it as a .txt file")
-	}
-	return string(data), err
+	return string(data), nil
 }
 
 func formatSteps(st lang.Stmt) string { return strings.TrimPrefix(lang.Canonical(st), "SCHEDULE ") }

@@ -131,8 +131,7 @@ func (sel *selector) compareWithRubric(file string) (isCopy, isRubric bool) {
 	isRubric = slices.ContainsFunc(splitLines(head), func(line string) bool {
 		return taskMarker().MatchString(strings.TrimSpace(line))
 	})
-	words := func(src []byte) [][]byte { return bytes.Fields(bytes.TrimPrefix(src, []byte("\ufeff"))) }
-	return isRubric && slices.EqualFunc(words(head), words(sel.rubric.Source), bytes.Equal), isRubric
+	return isRubric && slices.EqualFunc(bytes.Fields(head), bytes.Fields(sel.rubric.Source), bytes.Equal), isRubric
 }
 
 func (sel *selector) skip(reason string, files ...string) {

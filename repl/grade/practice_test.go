@@ -129,15 +129,17 @@ func TestVariables(t *testing.T) {
 func TestEncodings(t *testing.T) {
 	const rubric, answer = "# submission\r\n# task (1 point): é\r\nGET a => é\r\n", "# é\r\nPUT a é\r\n"
 	for _, order := range []unicode.Endianness{unicode.LittleEndian, unicode.BigEndian} {
-		for _, bom := range []unicode.BOMPolicy{unicode.UseBOM, unicode.IgnoreBOM} {
-			wide := func(s string) string {
-				s, _ = unicode.UTF16(order, bom).NewEncoder().String(s)
-				return s
-			}
-			if got := gradeText(t, parse(t, wide(rubric)), t.TempDir(), wide(answer)); got.Score != 1 {
-				t.Errorf("%v, %v: %+v", order, bom, got)
-			}
+		wide := func(s string) string {
+			s, _ = unicode.UTF16(order, unicode.UseBOM).NewEncoder().String(s)
+			return s
 		}
+		if got := gradeText(t, parse(t, wide(rubric)), t.TempDir(), wide(answer)); got.Score != 1 {
+			t.Errorf("%v: %+v", order, got)
+		}
+	}
+	got := gradeText(t, parse(t, rubric), t.TempDir(), "PUT a é\nPUT a \xe9\n")
+	if got.Score != 1 || got.NumErrors != 1 {
+		t.Errorf("an invalid byte costs more or less than its line: %+v", got)
 	}
 	if got := gradeText(t, parse(t, rubric), t.TempDir(), "# é\rPUT a é\r"); got.Score != 1 {
 		t.Errorf("carriage returns: %+v", got)

@@ -67,6 +67,9 @@ func ParseRubric(file string, src []byte) (*Rubric, error) {
 	src = textfile.Decode(src)
 	r := &Rubric{File: file, Source: src, hints: map[int]string{}, kinds: map[int]string{},
 		patterns: map[int]pattern{}}
+	if bad := textfile.Check(src); bad != nil { // the parser does not see the lines of patterns
+		return nil, r.errorAt(bad.Line, "%s", bad.Message())
+	}
 	stmts, syntaxErrs := lang.ParseFile(file, r.script())
 	if len(syntaxErrs) > 0 {
 		errs := make([]error, len(syntaxErrs))
@@ -242,7 +245,7 @@ func (r *Rubric) readMarkers() error {
 }
 
 func splitLines(src []byte) []string {
-	return strings.Split(strings.TrimPrefix(string(src), "\ufeff"), "\n")
+	return strings.Split(string(src), "\n")
 }
 
 func (r *Rubric) errorAt(line int, format string, args ...any) error {

@@ -107,7 +107,7 @@ func TestReadErrors(t *testing.T) {
 			"invalid character 'P' looking for beginning of value"},
 		{"\n[1]", "line 2: expected a JSON object, found array"},
 		{op("\"write\":\"\xff\""),
-			`line 1: the byte 0xff is not UTF-8: in a key or value it is written \\xff`},
+			`line 1: the byte 0xff is not UTF-8: save the history as UTF-8. In a key or value it is written \\xff`},
 		{op(`"write":"\ud800"`), `line 1: \ud800 is an unpaired surrogate`},
 		{op(`"write":"\udc00\ud800"`), `line 1: \udc00 is an unpaired surrogate`},
 		// valid surrogates and escapes

@@ -156,7 +156,10 @@ func Read(r io.Reader) (*engine.History, error) {
 func checkEncoding(b []byte) error {
 	for i := 0; i < len(b); {
 		if r, size := utf8.DecodeRune(b[i:]); r == utf8.RuneError && size == 1 {
-			return fmt.Errorf(`the byte %#x is not UTF-8: in a key or value it is written \\x%[1]x`, b[i])
+			return fmt.Errorf(`the byte %#x is not UTF-8: save the history as UTF-8. `+
+				`In a key or value it is written \\x%[1]x`, b[i])
+		} else if r == 0 {
+			return errors.New("this line has a NUL byte: save the history as UTF-8")
 		} else if r != '\\' {
 			i += size
 			continue

@@ -180,11 +180,19 @@ type (
 		Header              OnOff
 		Separator           string `is:"separator"`
 		Encoding            string
+		Quotes              OnOff
+		Decimal             DecimalMark
+		Dates               DateOrder
+		IsLegacy            bool // the file is read as in a saved run of format 2 or older
 		HasData             bool
 		Data                string // the content of the file, which is then not read
 	}
 	// OnOff is "on", "off", or "" if unspecified.
 	OnOff string
+	// DecimalMark is "comma", "point", or "" if unspecified.
+	DecimalMark string
+	// DateOrder is "dmy", "mdy", or "" if unspecified.
+	DateOrder string
 	// Save is SAVE [HISTORY] file.
 	Save struct {
 		History bool

@@ -127,7 +127,8 @@ var syntaxCases = []struct {
 	{"GET a\u0085", 6, `the byte \u0085 is a raw control byte: write it as an escape, "\u0085"`},
 	{"GET 'a\xff'", 7, `the byte \xff is not UTF-8: save the script as UTF-8. In binary data, write "\xff"`},
 	{"SAY a\x1b[1m", 6, `the byte \x1b is a raw control byte: write it as an escape, "\x1b"`},
-	{"GET a # \x00", 9, `the byte \x00 is a raw control byte: write it as an escape, "\x00"`},
+	{"GET a # \x01", 9, `the byte \x01 is a raw control byte: write it as an escape, "\x01"`},
+	{"GET a # \x00", 9, `the byte \x00 is a NUL byte: save the script as UTF-8. In binary data, write "\x00"`},
 }
 
 // TestSyntax checks the exact message and column of common syntax errors.

@@ -55,6 +55,7 @@ func TestNonTextFiles(t *testing.T) {
 		want string
 	}{
 		{utf16(string(utf16(script))), "binary"}, // UTF-32
+		{utf16(script), "a NUL byte"},
 		{elf, "binary"},
 		{[]byte(strings.Repeat("\x8f\xe2\x01\n", 1000)), "binary"},
 	} {
@@ -68,7 +69,7 @@ func TestNonTextFiles(t *testing.T) {
 		}
 	}
 	for _, src := range []string{
-		"\xff\xfe" + string(utf16(script)), string(utf16(script)), strings.ReplaceAll(script, "\n", "\r"),
+		"\xff\xfe" + string(utf16(script)), strings.ReplaceAll(script, "\n", "\r"),
 	} {
 		if stmts, errs := ParseFile("x", []byte(src)); len(stmts) != 150 || stmts[149].Pos.Line != 100 {
 			t.Errorf("%q...: %d statements, errors %v", src[:8], len(stmts), errs)

@@ -60,14 +60,17 @@ func listForms(heading string, list []*Row) string {
 	return strings.Join(lines, "\n  ")
 }
 
-// forms returns the row's syntax, one line per form. A long form continues on an indented line.
+// forms returns the row's syntax, one line per form. A long form continues on indented lines.
 func (r *Row) forms() (lines []string) {
 	const widest = 70
 	for form := range strings.SplitSeq(r.Form, "\n") {
-		if len(form) > widest {
-			if cut := strings.LastIndex(form[:widest], "] [") + 1; cut > 0 {
-				lines, form = append(lines, form[:cut]), "    "+form[cut:]
+		for len(form) > widest {
+			cut := strings.LastIndex(form[:widest], "] [") + 1
+			if cut == 0 {
+				break
 			}
+			lines = append(lines, form[:cut])
+			form = "    " + form[cut:]
 		}
 		lines = append(lines, form)
 	}

@@ -390,6 +390,8 @@ func (l *lexer) rune(t *token) {
 		problem := "a raw control byte: write it as an escape,"
 		if r == utf8.RuneError {
 			problem = "not UTF-8: save the script as UTF-8. In binary data, write"
+		} else if r == 0 {
+			problem = "a NUL byte: save the script as UTF-8. In binary data, write"
 		}
 		t.fail(l.pos, `the byte %s is %s "%s"`, shown, problem, shown)
 	}

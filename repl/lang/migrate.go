@@ -27,6 +27,7 @@ import (
 var formatSteps = [...]func(line string) string{
 	0: quoteWords,
 	1: markRefusedSetting,
+	2: markLegacyImport,
 }
 
 // saveFormat is the format that SAVE writes.
@@ -356,4 +357,25 @@ func markRefusedSetting(line string) string {
 		return strings.TrimSpace(line) + " " + RefusalComment
 	}
 	return line
+}
+
+// savedImport matches an IMPORT up to the name of its file, and then the rest.
+var savedImport = lazy.Regexp(`^((?:\S+: )?IMPORT (?:"(?:\\.|[^"\\])*"|\S+))( .*)?$`)
+
+// importAttachment matches an IMPORT of a file that SAVE has put next to the script.
+var importAttachment = lazy.Regexp(`IMPORT import-[0-9a-f]{16}\.[ct]sv$`)
+
+// markLegacyImport adds LEGACY to an IMPORT that SAVE has written. Format 2 has the raw file without the answers
+// that were taken for granted, such as Windows-1252, a header, and the month before the day. Which of them apply
+// depends on the file and on the table, and a line shows neither.
+func markLegacyImport(line string) string {
+	match := savedImport().FindStringSubmatch(line)
+	if match == nil {
+		return line
+	}
+	head, rest := match[1], match[2]
+	if !strings.Contains(rest, " DATA ") && !importAttachment().MatchString(head) {
+		return line
+	}
+	return head + " LEGACY" + rest
 }

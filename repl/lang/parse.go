@@ -1,7 +1,6 @@
 package lang
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -25,11 +24,11 @@ const maxErrors = 1000
 // A script that SAVE wrote is migrated first. A line of it that does not parse is no error here: it
 // becomes an Invalid, which fails when it is run.
 func ParseFile(name string, src []byte) ([]Statement, []*Error) {
-	src = bytes.TrimPrefix(textfile.Decode(src), []byte(bom))
+	src = textfile.Decode(src)
 	var all []Statement
 	var errs []*Error
-	if why := detectNonText(src); why != "" {
-		errs = []*Error{{Pos: Pos{1, 1}, Code: CodeSyntax, Message: why}}
+	if err := detectNonText(src); err != nil {
+		errs = []*Error{err}
 		src = nil
 	}
 	text, more := Migrate(string(src)), 0
@@ -178,8 +177,8 @@ func (p *Parser) explainInvalidLine(out []Statement, line string, lineNo int) {
 	case isPartOfExercise(line, p.out[len(out):]):
 		reject("this line seems to be a part of a schedule. " + whereToPaste)
 	default:
-		if why := detectNonText([]byte(line[:min(len(line), headSize)])); why != "" {
-			reject(why)
+		if err := detectNonText([]byte(line[:min(len(line), headSize)])); err != nil {
+			reject(err.Message)
 		}
 	}
 }
@@ -212,9 +211,9 @@ const bom = "\ufeff"
 // headSize is the number of bytes that detectNonText examines.
 const headSize = 8 << 10
 
-// detectNonText returns an error message if src looks like binary data, or "". Such a
+// detectNonText returns an error if src looks like binary data, or nil. Such a
 // file would otherwise produce thousands of errors, none of which names the cause.
-func detectNonText(src []byte) string {
+func detectNonText(src []byte) *Error {
 	head := src[:min(len(src), headSize)]
 	bad := 0
 	for i := 0; i < len(head); {
@@ -226,9 +225,17 @@ func detectNonText(src []byte) string {
 	}
 	const few = 8 // this many may be typing mistakes, which are better reported individually
 	if bad <= few || bad < len(head)/10 {
-		return ""
+		return nil
 	}
-	return "this looks like a binary file: a script must be text"
+	err := &Error{Pos: Pos{1, 1}, Code: CodeSyntax, Message: "this looks like a binary file: a script must be text"}
+	if bad := textfile.Check(src); bad != nil {
+		err.Pos.Line = bad.Line
+		err.Message = "binary data, or not UTF-8: save the script as UTF-8"
+		if bad.IsNUL {
+			err.Message = "a NUL byte, as in binary data: save the script as UTF-8"
+		}
+	}
+	return err
 }
 
 // statement parses up to the next ; or the end of the line, and reports whether more follows.

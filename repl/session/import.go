@@ -95,15 +95,18 @@ func (s *Sessions) readImport(call *callState, st lang.Import) *journal.Import {
 		readGrid(got, st, src)
 		return got
 	}
-	table, parseErr := sheet.Read(src, sheet.Options{
-		Prefix: st.Prefix, Header: string(st.Header), Separator: separatorOf(st, src),
-		Encoding: st.Encoding,
-	})
+	if st.Decimal != "" || st.Dates != "" {
+		got.Err = errs.New(errcode.Syntax, "the values of keys are stored as they are written.").
+			Advise("Leave out DECIMAL and DATES, or add INTO and a table.")
+		return got
+	}
+	table, parseErr := sheet.Read(src, optionsOf(st))
 	if parseErr != nil {
 		got.Err = importError(st, src, parseErr)
 		return got
 	}
 	got.Table = table
+	got.Separator, got.Header = table.Separator, table.Header
 	for _, p := range table.Pairs {
 		if problem := lang.CheckLimits(lang.Put{Key: p.Key, Value: p.Value}); problem != "" {
 			got.Err = errs.New(errcode.Limit, "%s: %s.", fileLine(st.File, p.Line), problem).
@@ -117,12 +120,11 @@ func (s *Sessions) readImport(call *callState, st lang.Import) *journal.Import {
 	return got
 }
 
-// separatorOf returns the separator that an IMPORT or the name of its file selects, or "".
-func separatorOf(st lang.Import, src []byte) string {
-	if st.Separator != "" {
-		return st.Separator
+func optionsOf(st lang.Import) sheet.Options {
+	return sheet.Options{
+		File: st.File, Prefix: st.Prefix, Header: string(st.Header), Separator: st.Separator,
+		Encoding: st.Encoding, Quotes: string(st.Quotes), IsLegacy: st.IsLegacy,
 	}
-	return csvfile.SeparatorFor(st.File, src, st.Encoding)
 }
 
 // jqExample writes a key and a value for each member of an object, each element of an array, or each

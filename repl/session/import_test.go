@@ -47,3 +47,38 @@ alice: SCAN => ann=5 p/ann=5 p/zoe=7 x=1 zoe=8
 		}
 	}
 }
+
+func TestSaveWritesHowAFileWasRead(t *testing.T) {
+	written := files{}
+	s := newOnEngine(t, Config{WriteFile: written.write, ReadFile: func(string) ([]byte, error) {
+		return []byte("id;at;s\n1;04.03.2024 12:00;\"\""), nil
+	}})
+	exec(t, s, "CREATE TABLE t (id INT, at TIMESTAMPTZ, s TEXT); SET TIME ZONE 'Asia/Tokyo';\n"+
+		"IMPORT a.csv INTO t DATES DMY\nIMPORT b.csv DATA 'a;1'\nSAVE it.kv")
+	for _, want := range []string{
+		"VALUES (1, '2024-03-04 03:00:00+00', '')",
+		"IMPORT b.csv HEADER OFF SEPARATOR semicolon ENCODING utf-8 QUOTES ON DATA",
+	} {
+		if !strings.Contains(written["it.kv"], want) {
+			t.Errorf("%s is not in\n%s", want, written["it.kv"])
+		}
+	}
+}
+
+// An older run may keep its file next to the script. An IMPORT that the user has added is not migrated.
+func TestOlderRunReadsItsAttachment(t *testing.T) {
+	const attachment = "IMPORT import-0123456789abcdef.csv"
+	script := "# A saved conclave run: each statement with its result. Format 2.\n" +
+		attachment + " INTO t => 1\nSELECT x FROM t WHERE name = 'Zoë' => 1.200\nIMPORT new.csv INTO t => ERROR SYNTAX\n"
+	s := newOnEngine(t, Config{ReadFile: func(path string) ([]byte, error) {
+		if path == "old.kv" {
+			return []byte(script), nil
+		}
+		return []byte("name;x\nZo\xeb;1.200"), nil
+	}})
+	exec(t, s, "SOURCE old.kv")
+	results := exec(t, s, "SELECT count(*) FROM t WHERE name = 'Zoë' AND x = 1.2 => 1")
+	if failures := s.Failures(); len(failures) > 0 || results[0].Error != nil {
+		t.Errorf("%v, %v", failures, results[0].Error)
+	}
+}

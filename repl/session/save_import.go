@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 
@@ -8,6 +9,7 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/journal"
 	"conclave/util/text/csvfile"
+	"conclave/util/text/textfile"
 )
 
 // A saved script must not need the files that the run imported. SAVE writes an IMPORT in one of two
@@ -27,6 +29,7 @@ func (w *scriptWriter) importEquivalent(e *journal.Entry, st lang.Statement) []l
 	case got == nil || got.Err != nil:
 		return w.failingEquivalent(e)
 	case original.HasData:
+		st.Node = withOptions(original, got)
 		return []lang.Statement{st}
 	}
 	list := w.expandImport(e, st)
@@ -38,7 +41,7 @@ func (w *scriptWriter) importEquivalent(e *journal.Entry, st lang.Statement) []l
 	needsData = needsData || w.source.origin.Topology.Sites != nil
 	if needsData || w.prefersData {
 		original.HasData, original.Data = true, string(got.Source)
-		st.Node = original
+		st.Node = withOptions(original, got)
 		if needsData || fitsOnLine(st) {
 			return []lang.Statement{st}
 		}
@@ -46,6 +49,18 @@ func (w *scriptWriter) importEquivalent(e *journal.Entry, st lang.Statement) []l
 	w.line("# " + lang.Canonical(e.Statement.Node))
 	w.hasExpanded = true
 	return list
+}
+
+// withOptions returns st with the options that its file was read with, so that a later version need
+// not detect them alike. DECIMAL and DATES are never assumed: without them, the values decide.
+func withOptions(st lang.Import, got *journal.Import) lang.Import {
+	st.Header = cmp.Or(st.Header, lang.OnOff(got.Header))
+	st.Separator = cmp.Or(st.Separator, got.Separator)
+	st.Quotes = cmp.Or(st.Quotes, "on")
+	if st.Encoding == "" && textfile.Check(got.Source) == nil { // otherwise a byte order mark or LEGACY decides
+		st.Encoding = "utf-8"
+	}
+	return st
 }
 
 // fitsOnLine reports whether st, with its prefix and expectation, is short enough to be parsed.

@@ -21,7 +21,7 @@ func savedScript(t *testing.T, config Config, text string) (string, Result) {
 	return written["it.kv"], r
 }
 
-const savedHeader = "# A saved conclave run: each statement with its result. Format 2.\n"
+const savedHeader = "# A saved conclave run: each statement with its result. Format 3.\n"
 
 func TestSaveWritesConfigAsCluster(t *testing.T) {
 	flags := Config{Nodes: 4, Seed: 9, Splits: []string{"b", "c x", "d"}}
@@ -73,7 +73,7 @@ func TestSaveBlockedImport(t *testing.T) {
 		t.Errorf("got\n%s", got)
 	}
 	got, _ = savedScript(t, config, waits)
-	if !strings.Contains(got, `IMPORT a.csv INTO t DATA "k\n1\n2\n" => WAITING`) {
+	if !strings.Contains(got, `IMPORT a.csv INTO t HEADER ON SEPARATOR comma ENCODING utf-8 QUOTES ON DATA "k\n1\n2\n" => WAITING`) {
 		t.Errorf("got\n%s", got)
 	}
 }

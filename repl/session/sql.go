@@ -9,11 +9,9 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/repl/lang"
-	"conclave/repl/lang/warning"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
-	"conclave/repl/session/internal/stmt"
 	"conclave/sql/bind"
 	"conclave/sql/catalog"
 	"conclave/sql/conn"
@@ -201,10 +199,8 @@ func (q *query) fill(r *Result) {
 	}
 	if q.File != nil { // an IMPORT; File.Left lists the rows that it skipped
 		q.imported.Inserted, q.imported.Created, r.ImportedInto = true, q.Created, q.File
+		q.imported.Header = q.File.HeaderRead()
 		r.Told = append(append(r.Told, describeSkipped(q.File.Left)), q.File.Notes...)
-		if q.Created {
-			stmt.Warn(r, warning.ForHeader(q.File, q.Name))
-		}
 	}
 }
 

@@ -18,13 +18,19 @@ import (
 // newImportQuery returns the query that runs IMPORT file INTO table. got holds the parsed file.
 func newImportQuery(catalog *catalog.Catalog, c *client, st lang.Import, got *journal.Import) *query {
 	q := &query{imported: got}
+	if !st.IsLegacy {
+		got.Zone = c.conn.Env.Zone
+	}
 	q.File, q.Name = fileOf(st, got), tableName(catalog, c, st.Table)
 	return q
 }
 
 // fileOf returns the parsed file of an IMPORT in the form that package sql takes.
 func fileOf(st lang.Import, got *journal.Import) *importer.File {
-	return &importer.File{Name: st.File, Header: string(st.Header), Grid: got.Grid}
+	return &importer.File{
+		Name: st.File, Header: string(st.Header), Decimal: string(st.Decimal), Dates: string(st.Dates),
+		IsLegacy: st.IsLegacy, Zone: got.Zone, Grid: got.Grid,
+	}
 }
 
 // tableName returns name in lower case, unless a table has exactly that name.
@@ -38,8 +44,7 @@ func tableName(catalog *catalog.Catalog, c *client, name string) string {
 // readGrid parses the file of an IMPORT INTO into cells.
 func readGrid(got *journal.Import, st lang.Import, src []byte) {
 	var parseErr *sheet.Error
-	got.Grid, parseErr = sheet.ReadGrid(src,
-		sheet.Options{Separator: separatorOf(st, src), Encoding: st.Encoding})
+	got.Grid, got.Separator, parseErr = sheet.ReadGrid(src, optionsOf(st))
 	switch {
 	case st.Prefix != "":
 		got.Err = errs.New(errcode.Syntax, "a table's keys start with its name.").Advise("Leave out PREFIX.")

@@ -9,12 +9,16 @@ import (
 	"conclave/util/text/csvfile"
 )
 
-// ReadGrid parses a file into cells. It uses only the Separator and Encoding options.
-func ReadGrid(src []byte, o Options) (g importer.Grid, err *Error) {
-	rows, empty, notes, err := readLines(src, o)
-	if err != nil {
-		return g, err
+// ReadGrid parses a file into cells, and returns the name of its separator. It ignores the options
+// Prefix and Header.
+func ReadGrid(src []byte, o Options) (g importer.Grid, separator string, err *Error) {
+	format := o.format(src)
+	format.KeepsEmptyStrings = !o.IsLegacy
+	file, problem := csvfile.Read(src, format)
+	if problem != nil {
+		return g, "", (*Error)(problem)
 	}
+	rows := file.Rows
 	rows = slices.DeleteFunc(rows, func(r importer.Line) bool {
 		fence := len(r.Cells) == 1 && strings.HasPrefix(r.Cells[0], "```")
 		if fence {
@@ -23,15 +27,15 @@ func ReadGrid(src []byte, o Options) (g importer.Grid, err *Error) {
 		return fence
 	})
 	if len(rows) == 0 {
-		return g, &Error{0, "the file is empty.", "Write a header, and a line for each row."}
+		return g, "", &Error{0, "the file is empty.", "Write a header, and a line for each row."}
 	}
-	g.Notes = notes
+	g.HasCommas = file.Separator == "," && slices.ContainsFunc(rows, func(r importer.Line) bool { return r.HasSeparator })
 	if last := rows[len(rows)-1]; totalLabel().MatchString(last.Cells[0]) {
 		g.Notes = append(g.Notes, fmt.Sprintf("%s on line %d is imported as an ordinary row: "+
 			"is it a total?",
 			last.Cells[0], last.Number))
 	}
-	for _, line := range empty {
+	for _, line := range file.Empty {
 		g.Left = append(g.Left, importer.Skipped{Line: line, Why: "empty"})
 	}
 	g.Lines = rows
@@ -43,25 +47,7 @@ func ReadGrid(src []byte, o Options) (g importer.Grid, err *Error) {
 			g.Titles = i
 		}
 	}
-	return g, nil
-}
-
-// readLines returns the rows of a file, the numbers of its empty lines, and a note if the encoding
-// was guessed.
-func readLines(src []byte, o Options) (rows []importer.Line, empty []int, notes []string, _ *Error) {
-	file, err := csvfile.Read(src, o.Separator, o.Encoding)
-	if err != nil {
-		return nil, nil, nil, (*Error)(err)
-	}
-	rows = make([]importer.Line, len(file.Rows))
-	for i, row := range file.Rows {
-		rows[i] = importer.Line(row)
-	}
-	if file.GuessedWord != "" {
-		notes = []string{"not UTF-8, so read as Windows-1252, as in " + file.GuessedWord +
-			"; if that is wrong, use BACK and give its ENCODING"}
-	}
-	return rows, file.Empty, notes, nil
+	return g, file.SeparatorName(), nil
 }
 
 func filled(r importer.Line) int { return csvfile.Filled(r.Cells) }

@@ -7,23 +7,19 @@ import (
 
 	"conclave/repl/lang"
 	"conclave/sql/importer"
+	"conclave/util/text/csvfile"
 	"conclave/util/text/lazy"
 	"conclave/util/text/phrase"
 )
-
-// Options are the options of IMPORT. An empty field is unspecified.
-type Options struct {
-	Prefix    string // prepended to all keys, followed by a /
-	Header    string // on or off
-	Separator string // comma, semicolon, tab, or the character itself
-	Encoding  string // a WHATWG encoding label
-}
 
 // Table holds the pairs read from a file.
 type Table struct {
 	Pairs []Pair
 	Left  []importer.Skipped // the skipped rows
 	Notes []string           // warnings about guesses
+
+	// Header and Separator are the options with which the file was read.
+	Header, Separator string
 }
 
 // Pair is a key, its value and their line number.
@@ -42,14 +38,14 @@ type Error struct {
 // Read converts a file to pairs. With two columns, each row is a key and its value. With more, each
 // cell after the first is stored under the key row/column.
 func Read(src []byte, o Options) (*Table, *Error) {
-	rows, empty, notes, err := readLines(src, o)
-	if err != nil {
-		return nil, err
+	file, problem := csvfile.Read(src, o.format(src))
+	if problem != nil {
+		return nil, (*Error)(problem)
 	}
-	t := &Table{Notes: notes}
-	t.skip("empty", empty...)
+	rows := file.Rows
+	t := &Table{Separator: file.SeparatorName()}
+	t.skip("empty", file.Empty...)
 	for len(rows) > 1 && filled(rows[0]) == 1 {
-		t.skip("title", rows[0].Number)
 		rows = rows[1:]
 	}
 	if len(rows) == 0 || len(rows[0].Cells) < 2 {
@@ -61,8 +57,20 @@ func Read(src []byte, o Options) (*Table, *Error) {
 	if err != nil {
 		return nil, err
 	}
+	for _, above := range file.Rows[:len(file.Rows)-len(rows)] {
+		isKey := !headed && above.HasSeparator && above.Cells[0] != ""
+		if isKey && !slices.Contains(file.Empty, above.Number+1) {
+			t.skip("no value", above.Number)
+		} else {
+			t.skip("title", above.Number)
+		}
+	}
+	t.Header = "off"
 	if headed {
-		names = rows[0].Cells
+		t.Header = "on"
+		for i, name := range rows[0].Cells {
+			names[i] = strings.TrimSpace(name)
+		}
 		t.skip("header", rows[0].Number)
 		rows = rows[1:]
 	}

@@ -46,7 +46,6 @@ func TestRead(t *testing.T) {
 		{"byte order mark", "\ufeffname,coins\nann,5\nbob,10\n", bank},
 		{"UTF-16", "\xff\xfe" + utf16("ann\t5\r\nbob\t10\r\n", 0, 1), plain},
 		{"UTF-16 big-endian", "\xfe\xff" + utf16("ann,5\nbob,10", 1, 0), plain},
-		{"UTF-16 without a BOM", utf16("ann,5\nbob,10", 0, 1), plain},
 		{"old Mac line ends", "ann,5\rbob,10\r", plain},
 		{"two kinds of line ends", "ann,5\r\nbob,10\n", plain},
 		{"all in quotes", "\"ann\",\"5\"\n\"bob\",\"10\"\n", plain},
@@ -64,9 +63,9 @@ func TestRead(t *testing.T) {
 		{"placeholder for a missing number", "ann,5\nbob,n/a\nzoe,7 coins", "ann=5 bob=n/a zoe=7 " +
 			"coins "},
 		{"keywords as data", "key,value\nNIL,\"PUT a 1; #\"\n=>,5", "NIL=PUT a 1; # =>=5 -1:header "},
-		{"Windows-1252", "M\xfcller;5\n", "Müller=5 not UTF-8, so read as Windows-1252, as in " +
-			"Müller; " +
-			"if that is wrong, use BACK and give its ENCODING"},
+		{"a replacement character", "a\ufffd,5", "a\ufffd=5 "},
+		{"spaces in quotes", "key,value\n\" a\",\"b \"", " a=b  -1:header "},
+		{"no value in the first row", "eve,\nann,5\nbob,10\n", plain + "-1:no value "},
 		{"formatted numbers", "a;1\nb;1.250\n", "a=1 b=1.250 1.250 on line 2 is not a number for " +
 			"INCR and " +
 			"INVARIANT: write digits only"},
@@ -95,7 +94,15 @@ func TestAmbiguousFiles(t *testing.T) {
 			"ann=1,5 bob=2,5 "},
 		{"ann|5", "0: the file has fewer than two columns",
 			Options{Separator: "|", Prefix: "p/"}, "p/ann=5 "},
-		{"\xcf\xf0\xe8\xe2\xe5\xf2,5", "1: this line has characters", Options{Encoding: "windows-1251"},
+		{"Dvo\xf8\xe1k,5", "1: this line is not valid UTF-8", Options{Encoding: "windows-1250"}, "Dvořák=5 "},
+		{utf16("ann,5", 0, 1), "1: this line has a NUL byte", Options{Encoding: "utf-16le"}, "ann=5 "},
+		{"1\t\"Stop.\n2\tfine\n3\tno\"", "1: a quoted cell has a tab and a line break",
+			Options{Quotes: "off", Header: "off"}, `1="Stop. 2=fine 3=no" ` +
+				"the first column has the keys: are the columns swapped?"},
+		{"a\t\"x\ty\nz\"", "1: a quoted cell has", Options{Quotes: "on", Header: "off"}, "a=x\ty\nz "},
+		{"a\t\"Run,\" she said.", `1: a " appears`, Options{Quotes: "off", Header: "off", File: "a.tsv"},
+			`a="Run," she said. `},
+		{"\xcf\xf0\xe8\xe2\xe5\xf2,5", "1: this line is not valid UTF-8", Options{Encoding: "windows-1251"},
 			"Привет=5 "},
 		{"ann,5,6\nbob,7,8", "1: more than two columns need names", Options{Header: "on"},
 			"bob/5=7 bob/6=8 -1:header "},
@@ -123,9 +130,9 @@ func TestInvalidFiles(t *testing.T) {
 		"id,a,a\n1,x,y\n":             "2: 1/a is also on line 2.",
 		"ann,5\nbob,5\" pipe\n":       `2: a " appears inside`,
 		"ann,5\nbob,\"10\nzoe,7\n":    `2: a cell that starts with "`,
-		"zo\u00eb,5\nbob,\xeb\n":      "2: this line has characters in an unknown encoding.",
-		"\ufeffann,5\nbob,\xeb\n":     "2: this line has characters in an unknown encoding.",
-		"ann,5\nbob,1\x000\nzoe,7888": "2: this line has characters in an unknown encoding.",
+		"zo\u00eb,5\nbob,\xeb\n":      "2: this line is not valid UTF-8.",
+		"\ufeffann,5\nbob,\xeb\n":     "2: this line is not valid UTF-8.",
+		"ann,5\nbob,1\x000\nzoe,7888": "2: this line has a NUL byte.",
 	} {
 		if got := describe(src, Options{}); !strings.HasPrefix(got, wantErr) {
 			t.Errorf("%q: got %s, want %s", src, got, wantErr)

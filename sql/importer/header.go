@@ -1,8 +1,11 @@
 package importer
 
 import (
+	"slices"
 	"strings"
 
+	"conclave/sql/schema"
+	"conclave/sql/sqlerr"
 	"conclave/util/text/lazy"
 )
 
@@ -55,10 +58,29 @@ func classifyColumn(lines []Line, c int) (hasNumbers, hasText bool) {
 	return hasNumbers, false
 }
 
-// DoubtfulHeader returns the line that names the columns of a new table, and reports whether that line looks
-// like data.
-func (f *File) DoubtfulHeader() (header Line, looksLikeData bool) {
-	body, _ := f.withoutFootnotes(f.Lines[f.Titles+1:])
-	_, hasNumber := ClassifyFirstLine(f.Lines[f.Titles:][:1+len(body)])
-	return f.Lines[f.Titles], hasNumber && f.Header == ""
+// checkHeader returns an error unless Lines[Titles] can name the columns of a new table, and the lines
+// above it are surely titles. body has the rows below it.
+func (f *File) checkHeader(table string, body []Line) *sqlerr.Error {
+	head := f.Lines[f.Titles]
+	lines := f.Lines[f.Titles:][:1+len(body)]
+	hasWord, hasNumber := ClassifyFirstLine(lines)
+	looksLikeData := slices.ContainsFunc(head.Cells, isNumber) || (hasNumber && !f.IsLegacy)
+	if f.Header == "off" || (f.Header == "" && looksLikeData) {
+		return f.errorAt(sqlerr.New(sqlerr.UndefinedTable,
+			"there is no table %s, and no header to create it from", schema.FormatName(table)).
+			Advise("CREATE TABLE first; if this line is the header, use HEADER ON."), head.Number, -1)
+	}
+	isWide := slices.ContainsFunc(lines, func(line Line) bool { return len(line.Cells) > 2 })
+	if f.Header == "on" || f.IsLegacy || isWide || hasWord {
+		return nil
+	}
+	for _, line := range f.Lines[f.titlesAboveEmptyRow():f.Titles] {
+		if line.HasSeparator {
+			return f.errorAt(sqlerr.New(sqlerr.UndefinedTable,
+				"there is no table %s, and this line may be a title or a row", schema.FormatName(table)).
+				Advise("If it is a title, and line %d is the header, use HEADER ON. If it is a row, "+
+					"CREATE TABLE first, and use HEADER OFF.", head.Number), line.Number, -1)
+		}
+	}
+	return nil
 }

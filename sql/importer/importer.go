@@ -3,10 +3,12 @@
 package importer
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"conclave/sql/parse"
 	"conclave/sql/schema"
@@ -22,6 +24,11 @@ import (
 type File struct {
 	Name   string
 	Header string // "on", "off", or "" if unspecified
+	// Decimal is "comma" or "point", and Dates is "dmy" or "mdy". Each is "" if unspecified.
+	Decimal, Dates string
+	// IsLegacy is set for a file in a saved run of format 2 or older, which is never ambiguous.
+	IsLegacy bool
+	Zone     *time.Location // of a TIMESTAMPTZ without an offset; nil is UTC
 	Grid
 	Left    []Skipped // all skipped lines, unlike Grid.Left; set by Rows
 	Retyped []Retyped // set if the file has created its table
@@ -29,7 +36,12 @@ type File struct {
 	// body has the lines that become rows.
 	body    []Line
 	columns []int // the table column for each file column
+
+	headerRead string // see HeaderRead
 }
+
+// HeaderRead returns "on" if Rows has found a header, "off" if it has found none, and "" before that.
+func (f *File) HeaderRead() string { return f.headerRead }
 
 // Retyped is a column that is TEXT because of one value, although it is mostly numeric.
 type Retyped struct {
@@ -65,22 +77,18 @@ func (f *File) Locate(err *sqlerr.Error, row, column int) *sqlerr.Error {
 func (f *File) Create(table string) (*parse.Statement, *sqlerr.Error) {
 	head := f.Lines[f.Titles]
 	body, _ := f.withoutFootnotes(f.Lines[f.Titles+1:])
-	if f.Header == "off" || f.Header == "" && slices.ContainsFunc(head.Cells, isNumber) {
-		return nil, f.errorAt(sqlerr.New(sqlerr.UndefinedTable,
-			"there is no table %s, and no header to create it from",
-			schema.FormatName(table)).
-			Advise("CREATE TABLE first; if this line is the header, use HEADER ON."),
-			head.Number, -1)
+	if err := f.checkHeader(table, body); err != nil {
+		return nil, err
 	}
 	fields := make([]string, len(head.Cells))
 	for c, name := range head.Cells {
-		if name == "" {
+		if columnName(name) == "" {
 			return nil, f.errorAt(sqlerr.New(sqlerr.SyntaxError, "it has no name").
 				Advise("Add one to the header."), head.Number, c)
 		}
-		fields[c] = parse.QuoteName(columnName(name)) + " " + inferType(body, c).String()
+		fields[c] = parse.QuoteName(columnName(name)) + " " + f.inferType(body, c).String()
 	}
-	if isKey(body, inferType(body, 0)) {
+	if f.isKey(body, f.inferType(body, 0)) {
 		fields[0] += " PRIMARY KEY"
 	}
 	text := "CREATE TABLE " + parse.QuoteName(table) + " (" + strings.Join(fields, ", ") + ")"
@@ -115,21 +123,16 @@ func kindOf(cell string) types.Kind {
 	return types.Text
 }
 
-func cellOf(line Line, c int) string {
-	if c < len(line.Cells) {
-		return line.Cells[c]
-	}
-	return ""
-}
+func formatCell(cell string) string { return schema.FormatValue(types.OfText(cell)) }
 
 // inferType returns a kind that represents every value of column c.
-func inferType(body []Line, c int) types.Kind {
+func (f *File) inferType(body []Line, c int) types.Kind {
 	kind := types.Null
 	for _, line := range body {
-		if cellOf(line, c) == "" {
+		if line.Cell(c) == "" {
 			continue
 		}
-		common, ok := types.Common(types.Of(kind), types.Of(kindOf(line.Cells[c])))
+		common, ok := types.Common(types.Of(kind), types.Of(f.kindOf(line.Cells[c])))
 		if kind = common.Kind; !ok || kind == types.Text {
 			return types.Text
 		}
@@ -141,11 +144,15 @@ func inferType(body []Line, c int) types.Kind {
 }
 
 // isKey reports whether the first column, of the given kind, has a different value in each line.
-func isKey(body []Line, kind types.Kind) bool {
+func (f *File) isKey(body []Line, kind types.Kind) bool {
 	seen := make(map[types.Value]bool, len(body))
 	for _, line := range body {
-		v, _ := types.Parse(cellOf(line, 0), types.Of(kind), nil)
-		if v = v.Canonical(); seen[v] || cellOf(line, 0) == "" {
+		cell := line.Cell(0)
+		if kind.IsNumber() && f.Decimal != "" {
+			cell, _ = notations[f.Decimal](cell)
+		}
+		v, _ := types.Parse(cell, types.Of(kind), nil)
+		if v = v.Canonical(); seen[v] || cell == "" {
 			return false
 		}
 		seen[v] = true
@@ -166,50 +173,30 @@ func (f *File) TypeWarnings(t *schema.Table) (notes []string) {
 	for c, col := range t.Columns {
 		numbers, first := 0, -1
 		for n := 0; n < len(body) && col.Type == types.Text; n++ {
-			cell := cellOf(body[n], c)
+			cell := body[n].Cell(c)
 			if isNumber(cell) || amountPattern().MatchString(cell) {
 				numbers++
 			}
-			if first < 0 && cell != "" && !kindOf(cell).IsNumber() {
+			if first < 0 && cell != "" && !f.kindOf(cell).IsNumber() {
 				first = n
 			}
 		}
 		if first >= 0 && 2*numbers >= len(body) {
 			f.Retyped = append(f.Retyped,
 				Retyped{col.Name, body[first].Number, body[first].Cells[c]})
-			notes = append(notes, fmt.Sprintf("%s is TEXT because of %s on line %d",
-				schema.FormatName(col.Name),
-				schema.FormatValue(types.OfText(body[first].Cells[c])), body[first].Number))
+			cell := body[first].Cells[c]
+			note := fmt.Sprintf("%s is TEXT because of %s on line %d", schema.FormatName(col.Name),
+				formatCell(cell), body[first].Number)
+			if f.Decimal == "" && notationAdvice(cell, types.Numeric) != "" {
+				note += "; DECIMAL COMMA or DECIMAL POINT reads it as a number"
+			}
+			notes = append(notes, note)
 		}
 	}
 	if !t.HasKey() {
 		notes = append(notes, "no primary key: the first column is not unique")
 	}
 	return notes
-}
-
-// footnotePattern matches the start of a remark below a table, or a whole sentence.
-var footnotePattern = lazy.Regexp(
-	`(?i)^([*†‡¹²³#]|[(\[]?[0-9a-z][)\]] |(foot)?notes?\b|sources?\b|©)|:( |$)|( \S+){3}`)
-
-// withoutFootnotes splits off the footnotes below a table of several columns. Among the trailing
-// lines that have only one cell, they start at the first that matches footnotePattern, or that has
-// several words and follows an empty line.
-func (f *File) withoutFootnotes(body []Line) (rows, footnotes []Line) {
-	first := len(body)
-	for first > 0 && len(body[first-1].Cells) == 1 {
-		first--
-	}
-	for i := first; i < len(body) && first > 0; i++ {
-		cell := body[i].Cells[0]
-		followsGap := slices.Contains(f.Grid.Left,
-			Skipped{Line: body[i].Number - 1, Why: "empty"})
-		if footnotePattern().MatchString(cell) || followsGap && !isNumber(cell) &&
-			strings.Contains(cell, " ") {
-			return body[:i], body[i:]
-		}
-	}
-	return body, nil
 }
 
 // mapColumns detects the header and maps each file column to a table column. Unless Header decides,
@@ -234,7 +221,10 @@ func (f *File) mapColumns(t *schema.Table) *sqlerr.Error {
 	looksLikeData := slices.Max(f.columns) < 0 ||
 		slices.Min(f.columns) < 0 && slices.ContainsFunc(head.Cells, isNumber)
 	if f.Header == "off" || f.Header == "" && looksLikeData {
-		f.columns = t.Visible()
+		f.columns, f.headerRead = t.Visible(), "off"
+		if !f.IsLegacy {
+			f.skipTitles(f.titlesAboveEmptyRow())
+		}
 		return nil
 	}
 	for i, c := range f.columns {
@@ -251,22 +241,29 @@ func (f *File) mapColumns(t *schema.Table) *sqlerr.Error {
 				i)
 		}
 	}
-	for _, title := range f.Lines[:f.Titles] {
-		f.Left = append(f.Left, Skipped{Line: title.Number, Why: "title"})
-	}
-	f.body, f.Left = f.Lines[f.Titles+1:],
-		append(f.Left, Skipped{Line: head.Number, Why: "header"})
+	f.skipTitles(f.Titles)
+	f.Left = append(f.Left, Skipped{Line: head.Number, Why: "header"})
+	f.body = f.body[1:]
+	f.headerRead = "on"
 	return nil
 }
 
+// skipTitles removes the first n lines from the body.
+func (f *File) skipTitles(n int) {
+	for _, title := range f.body[:n] {
+		f.Left = append(f.Left, Skipped{Line: title.Number, Why: "title"})
+	}
+	f.body = f.body[n:]
+}
+
 // Rows converts the file to rows of t, in which the returned columns are set. An empty cell is
-// NULL.
+// NULL, except for "" in a column of text.
 func (f *File) Rows(t *schema.Table) (columns []int, rows []types.Row, notes []string,
 	_ *sqlerr.Error) {
 	if err := f.mapColumns(t); err != nil {
 		return nil, nil, nil, err
 	}
-	if len(f.body) == len(f.Lines) {
+	if f.headerRead == "off" {
 		notes = []string{"no header: the columns are read as " +
 			phrase.Cut(kvtext.Escape(strings.Join(t.ColumnNames(), ", ")), 60)}
 	}
@@ -289,22 +286,61 @@ func (f *File) Rows(t *schema.Table) (columns []int, rows []types.Row, notes []s
 					Advise("Quote a value that contains a separator."), line.Number, len(f.columns))
 		}
 		rows[n] = make(types.Row, len(t.Columns))
-		for i, cell := range line.Cells {
-			if cell == "" {
-				continue
-			}
-			var err *sqlerr.Error
-			col := &t.Columns[f.columns[i]]
-			rows[n][f.columns[i]], err = types.Parse(cell, col.Decl, nil)
-			if err != nil {
-				return nil, nil, nil, f.errorAt(sqlerr.New(err.State, "%s is %s, and %s is not",
-					schema.FormatName(col.Name),
-					col.TypeText(), schema.FormatValue(types.OfText(cell))).
-					Advise("%s", cellHints[col.Type]), line.Number, i)
-			}
+	}
+	for c, column := range f.columns {
+		if err := f.convertColumn(c, &t.Columns[column], rows); err != nil {
+			return nil, nil, nil, err
 		}
 	}
 	return f.columns, rows, notes, nil
+}
+
+// convertColumn sets the values of rows that come from column c of the file, which goes into col.
+func (f *File) convertColumn(c int, col *schema.Column, rows []types.Row) *sqlerr.Error {
+	rewrite, err := f.notationOf(c, col)
+	if err != nil {
+		return err
+	}
+	class := col.Type.Class()
+	isText := class == types.Text || class == types.Char
+	for n, line := range f.body {
+		cell := line.Cell(c)
+		if !isText {
+			cell = strings.TrimSpace(cell)
+		}
+		isEmptyString := isText && slices.Contains(line.EmptyStrings, c)
+		if cell == "" && !isEmptyString {
+			continue
+		}
+		text, fits := rewrite(cell)
+		if !fits {
+			text = cell
+		}
+		value, err := types.Parse(text, col.Decl, f.Zone)
+		if err != nil {
+			return f.errorAt(sqlerr.New(err.State, "%s is %s, and %s is not", schema.FormatName(col.Name),
+				col.TypeText(), formatCell(cell)).Advise("%s", f.cellAdvice(n, cell, col.Type)), line.Number, c)
+		}
+		if !fits && LooksNumeric(cell) {
+			return f.errorAt(sqlerr.New(sqlerr.InvalidText, "%s is not in the notation of its column",
+				formatCell(cell)).Advise("Write all its values alike, and check DECIMAL or DATES."), line.Number, c)
+		}
+		rows[n][f.columns[c]] = value
+	}
+	return nil
+}
+
+// cellAdvice says what to do about a cell of row n that is no value of the given kind.
+func (f *File) cellAdvice(n int, cell string, kind types.Kind) string {
+	advice := cmp.Or(notationAdvice(cell, kind), cellHints[kind])
+	hasSeveralCells := func(line Line) bool { return len(line.Cells) > 1 }
+	switch {
+	case f.headerRead == "off" && n < f.Titles:
+		advice += " If this line is a title, add an empty row below it."
+	case n > 0 && hasSeveralCells(f.body[0]) && !slices.ContainsFunc(f.body[n:], hasSeveralCells):
+		advice += " If this line is a footnote, add an empty row above it."
+	}
+	return strings.TrimSpace(advice)
 }
 
 var cellHints = map[types.Kind]string{

@@ -6,8 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+	"golang.org/x/text/encoding"
+
+	"conclave/util/text/textfile"
 
 	"conclave/sql/parse"
 )
@@ -30,7 +31,7 @@ type Script struct {
 // NewScript returns a reader of a file's contents. A byte order mark selects UTF-16, which
 // PowerShell writes for `pg_dump > file`.
 func NewScript(name, text string) *Script {
-	text, _, _ = transform.String(unicode.BOMOverride(transform.Nop), text) // never fails
+	text = string(textfile.DecodeAs([]byte(text), encoding.Nop))
 	// With the line ends of the old Mac OS, a command of psql would take the rest of the file.
 	if !strings.Contains(text, "\n") {
 		text = strings.ReplaceAll(text, "\r", "\n")
@@ -59,6 +60,9 @@ type Connector interface {
 func (s *Script) Run(session Session) error {
 	if strings.HasPrefix(s.text, "PGDMP") {
 		return fmt.Errorf("%s is an archive of pg_dump: convert it with pg_restore -f", s.name)
+	}
+	if bad := textfile.Check([]byte(s.text)); bad != nil {
+		return fmt.Errorf("%s:%d: %s", s.name, bad.Line, bad.Message())
 	}
 	s.session = session
 	for {

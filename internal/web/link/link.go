@@ -20,15 +20,13 @@ import (
 	"path/filepath"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
 	"conclave/repl"
 	"conclave/repl/command"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/util/osfile/paths"
 	"conclave/util/text/lazy"
+	"conclave/util/text/textfile"
 )
 
 // maxBytes limits the total size of a link's files. The page has the same limit.
@@ -114,7 +112,7 @@ func readFiles(names []string) (files []file, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", path, paths.Cause(err))
 		}
-		text, _, _ = transform.Bytes(unicode.BOMOverride(transform.Nop), text) // accepts UTF-16
+		text = textfile.Decode(text)
 		text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
 		absolute, _ := filepath.Abs(path)
 		name, _ := filepath.Rel(filepath.Dir(first), absolute)
@@ -123,6 +121,9 @@ func readFiles(names []string) (files []file, err error) {
 			return nil, fmt.Errorf("%s: a link can contain at most 1 MB", path)
 		case !filepath.IsLocal(name):
 			return nil, fmt.Errorf("%s: move it into the folder of %s", path, names[0])
+		}
+		if bad := textfile.Check(text); bad != nil {
+			return nil, fmt.Errorf("%s:%d: %s", path, bad.Line, bad.Message())
 		}
 		if at := notText().FindIndex(text); at != nil {
 			return nil, fmt.Errorf("%s:%d: a link can contain only UTF-8 text without control characters",

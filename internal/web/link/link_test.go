@@ -12,7 +12,7 @@ func TestReadFiles(t *testing.T) {
 		{"\ufeffGET é\r\n", "GET é\n"},
 		{"\xff\xfeG\x00E\x00T\x00", "GET"},
 		{"\n# \x1b[2J", "a.kv:2: a link can contain only UTF-8 text without control characters"},
-		{"# \xe9", "a.kv:1: a link can contain only UTF-8 text without control characters"},
+		{"# \xe9", "a.kv:1: this line is not UTF-8: save the file as UTF-8"},
 		{strings.Repeat("#", maxBytes+1), "a.kv: a link can contain at most 1 MB"},
 	} {
 		if err := os.WriteFile("a.kv", []byte(c.saved), 0o644); err != nil {

@@ -174,7 +174,8 @@ test("IMPORT decodes a legacy encoding", async () => {
   await notifies("old.csv");
   await enter("IMPORT old.csv ENCODING shift_jiz", "unknown encoding");
   await enter("IMPORT old.csv ENCODING shift_jis; GET letters", "αβ");
-  await enter("IMPORT old.csv ENCODING iso-8859-2", "characters in an unknown"); // it has no character 0x83
+  await enter("IMPORT old.csv", "not valid UTF-8");
+  await enter("IMPORT old.csv ENCODING euc-jp", "not valid euc-jp"); // it has no character that starts with 0x83
 });
 
 test("Copy link carries the session, with its open transaction and its crash point", async () => {

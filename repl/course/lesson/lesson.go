@@ -66,7 +66,7 @@ func Of(file string, src []byte) Lesson {
 // parseHeading finds `# Lesson 5: Title` among the comments at the start of a script.
 func parseHeading(src []byte) (number int, title string) {
 	for text := range bytes.Lines(textfile.Decode(src)) {
-		line := strings.TrimPrefix(string(text), "\ufeff")
+		line := string(text)
 		if !strings.HasPrefix(line, "#") {
 			break
 		}

@@ -9,7 +9,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"conclave/repl/grade/class"
 	"conclave/util/osfile/paths"
@@ -17,6 +16,7 @@ import (
 	"conclave/util/text/csvfile"
 	"conclave/util/text/kvtext"
 	"conclave/util/text/phrase"
+	"conclave/util/text/textfile"
 )
 
 // Grade is the result of one student.
@@ -64,7 +64,8 @@ func (o Options) OpenRoster() (*Roster, error) {
 
 // importAdvice rewrites the advice that names an option of IMPORT.
 var importAdvice = strings.NewReplacer("ENCODING", "--encoding", ", and import that", "",
-	"Use SEPARATOR", "Add a first line such as sep=; that gives the")
+	"Use SEPARATOR", "Add a first line such as sep=; that gives the",
+	" If quotes are ordinary characters in this file, use QUOTES OFF.", "")
 
 func (r *Roster) read() error {
 	const maxBytes = 64 << 20
@@ -76,10 +77,11 @@ func (r *Roster) read() error {
 		return err
 	}
 	encoding := r.options.Encoding
-	if utf8.Valid(src) {
+	if textfile.Check(src) == nil {
 		encoding = "" // it is meant for the archive
 	}
-	file, problem := csvfile.Read(src, csvfile.SeparatorFor(r.options.Roster, src, encoding), encoding)
+	file, problem := csvfile.Read(src,
+		csvfile.Options{Name: r.options.Roster, Encoding: encoding, Quotes: "on", TrimsQuoted: true})
 	switch {
 	case problem != nil:
 		return fmt.Errorf("line %d: %s %s", max(problem.Line, 1), problem.What, importAdvice.Replace(problem.Fix))
@@ -169,9 +171,6 @@ func (r *Roster) Write(a Assignment, grades []Grade, w io.Writer) bool {
 	}
 	if c.replaced > 0 {
 		say("replaced %s; --keep-grades would fill only the empty cells", phrase.Count(c.replaced, "grade"))
-	}
-	if c.problems != nil && r.file.GuessedWord != "" {
-		say("read as Windows-1252; if %s is misspelt, give its --encoding", r.file.GuessedWord)
 	}
 	if r.feedbackColumn < 0 && r.columnOf(feedback) >= 0 {
 		say("no feedback is entered, because no column is this grade's, as %q would be", "Feedback "+r.gradeTitle())

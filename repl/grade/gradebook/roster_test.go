@@ -104,7 +104,8 @@ Participant3,Zoé,{→"2,5"},"10,00",-,{→"FEEDBACK"}`, "1 of 1"},
 				text, _ = e.NewEncoder().String(strings.ReplaceAll(text, "\n", []string{"\n", "\r\n", "\r"}[i%3]))
 				return text
 			}
-			got, report, ok := fillRoster(t, saved(before), gradebook.Options{Column: c.column}, c.files)
+			options := gradebook.Options{Column: c.column, Encoding: []string{"", "", "windows-1252", "", "utf-16be"}[i]}
+			got, report, ok := fillRoster(t, saved(before), options, c.files)
 			if got != saved(after) || !ok || !strings.Contains(report, c.report) {
 				t.Errorf("%s in %v:\n%q\n%s", c.files, e, got, report)
 				break

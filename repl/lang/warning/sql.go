@@ -3,29 +3,13 @@ package warning
 import (
 	"strings"
 
-	"conclave/sql/importer"
 	"conclave/sql/parse"
-	"conclave/sql/schema"
 	"conclave/util/text/lazy"
 )
 
 // This file has the rules for valid SQL that is nearly always a mistake.
 
-const (
-	codeNullComparison = "NULL_COMPARISON"
-	codeMissingHeader  = "MISSING_HEADER"
-)
-
-// ForHeader returns a warning if IMPORT has named the columns of the new table after a line that looks like data.
-func ForHeader(f *importer.File, table string) Warning {
-	header, looksLikeData := f.DoubtfulHeader()
-	if !looksLikeData {
-		return Warning{}
-	}
-	return newf(codeMissingHeader, "line %d was taken for the header, but looks like data: %s. To keep that row, "+
-		"add a header line above it, DROP TABLE %s, and IMPORT again. If it is the header, use HEADER ON.",
-		header.Number, shorten(strings.Join(header.Cells, ", ")), schema.FormatName(table))
-}
+const codeNullComparison = "NULL_COMPARISON"
 
 // ForCondition returns a warning if the condition of a write, which may be nil, compares with NULL.
 func ForCondition(where *parse.Expr) Warning {

@@ -30,8 +30,7 @@ func Parse(name string, src []byte) (*Script, []*lang.Error) {
 	if len(errs) > 0 {
 		return nil, errs
 	}
-	const byteOrderMark = "\ufeff"
-	text := strings.TrimSuffix(strings.TrimPrefix(string(src), byteOrderMark), "\n")
+	text := strings.TrimSuffix(string(src), "\n")
 	s := &Script{Name: name, stmts: stmts, source: src}
 	s.minKey, s.maxKey = minMaxKeys(stmts)
 	s.hasCaptions = slices.ContainsFunc(stmts, isCaptionLine)

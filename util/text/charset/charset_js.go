@@ -30,7 +30,9 @@ func (d textDecoder) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err
 	if !atEOF {
 		return 0, 0, transform.ErrShortSrc
 	}
-	text := decode(d.name, src)
+	array := js.Global().Get("Uint8Array").New(len(src))
+	js.CopyBytesToJS(array, src)
+	text := js.Global().Get("TextDecoder").New(d.name).Call("decode", array).String()
 	if len(text) > len(dst) {
 		return 0, 0, transform.ErrShortDst
 	}

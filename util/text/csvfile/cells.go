@@ -2,14 +2,9 @@ package csvfile
 
 import (
 	"cmp"
-	"encoding/csv"
-	"errors"
-	"io"
 	"path"
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"conclave/util/text/lazy"
 	"conclave/util/text/phrase"
@@ -36,56 +31,73 @@ var sepLine = lazy.Regexp(`^"?(?i:sep)=(.)"?[,;\t]*(\n|$)`)
 // IsTSV reports whether the name of a file says that it is tab-separated.
 func IsTSV(name string) bool { return strings.EqualFold(path.Ext(name), ".tsv") }
 
-// SeparatorFor returns the separator that the name of a file selects, or "" to leave that to Read.
-// In a .tsv file the tab wins a tie.
-func SeparatorFor(name string, src []byte, encoding string) string {
-	if !IsTSV(name) {
-		return ""
+// SeparatorName returns the name of the file's separator, or the character if it has none.
+func (f *File) SeparatorName() string {
+	for _, s := range separators {
+		if s.sign == f.Separator {
+			return s.name
+		}
 	}
-	text, err := (&File{src: src}).decode(encoding)
-	if err != nil || sepLine().MatchString(text) || !slices.Contains(bestSeparators(text), tab) {
-		return ""
-	}
-	return tab
+	return f.Separator
 }
 
 // parseRows splits text into rows, and records the numbers of the empty lines between them.
 // The separator is the one given, else the one in a sep= line, else the one that yields the most
 // rows with several cells.
-func (f *File) parseRows(text, separator string) (err *Error) {
+func (f *File) parseRows(text string, o Options) (err *Error) {
+	f.Separator = o.Separator
 	if declared := sepLine().FindStringSubmatch(text); declared != nil {
 		text = "\n" + text[len(declared[0]):] // keep the line numbers
-		separator = cmp.Or(separator, declared[1])
+		f.Separator = cmp.Or(f.Separator, declared[1])
 	}
 	for _, s := range separators {
-		if strings.EqualFold(s.name, separator) {
-			separator = s.sign
+		if strings.EqualFold(s.name, f.Separator) {
+			f.Separator = s.sign
 		}
 	}
-	if separator == "" {
-		best := bestSeparators(text)
-		if err := checkTie(best, text); err != nil {
+	if f.Separator == "" {
+		if f.Separator, err = detectSeparator(text, o); err != nil {
 			return err
 		}
-		separator = best[0]
 	}
-	f.Separator = separator
-	f.Rows, f.Empty, err = parseWith(separator, text, false)
+	records, err := splitter{separator: f.Separator, quotes: o.Quotes}.split(text)
+	f.Rows, f.Empty = rowsOf(records, o)
 	return err
+}
+
+// detectSeparator asks for the separator if there are several candidates, and one of them can read text.
+func detectSeparator(text string, o Options) (string, *Error) {
+	candidates := bestSeparators(text, o.Quotes)
+	switch {
+	case len(candidates) == 1:
+		return candidates[0], nil
+	case IsTSV(o.Name) && slices.Contains(candidates, tab):
+		return tab, nil
+	}
+	for _, separator := range candidates {
+		if records, err := (splitter{separator: separator, quotes: o.Quotes}).split(text); err == nil {
+			rows, _ := rowsOf(records, Options{})
+			line := strings.Split(text, "\n")[rows[0].Number-1]
+			return "", &Error{rows[0].Number, "more than one separator fits: " + phrase.Cut(line, 60),
+				"Use SEPARATOR comma, semicolon or tab."}
+		}
+	}
+	return candidates[0], nil
 }
 
 // bestSeparators returns the separators that yield the most rows with several cells, or the comma if
 // none yields such a row.
-func bestSeparators(text string) []string {
+func bestSeparators(text, quotes string) []string {
 	best, bestRows := []string{","}, 0
 	for _, s := range separators {
 		if !strings.Contains(text, s.sign) {
 			continue
 		}
 		n := 0
-		rows, _, _ := parseWith(s.sign, text, true)
-		for i := range rows {
-			if Filled(rows[i].Cells) > 1 {
+		records, _ := splitter{separator: s.sign, quotes: quotes, isLenient: true}.split(text)
+		for _, r := range records {
+			r.trim(true)
+			if Filled(r.cells) > 1 {
 				n++
 			}
 		}
@@ -98,97 +110,30 @@ func bestSeparators(text string) []string {
 	return best
 }
 
-// checkTie asks for the separator if there are several candidates, and one of them can read text.
-func checkTie(candidates []string, text string) *Error {
-	if len(candidates) < 2 {
-		return nil
-	}
-	for _, separator := range candidates {
-		if rows, _, err := parseWith(separator, text, false); err == nil {
-			line := strings.Split(text, "\n")[rows[0].Number-1]
-			return &Error{rows[0].Number, "more than one separator fits: " + phrase.Cut(line, 60),
-				"Use SEPARATOR comma, semicolon or tab."}
-		}
-	}
-	return nil
-}
-
-// parseWith splits text at one separator. lazy tolerates bad quoting, for separator detection.
-// Between tabs, a quote inside an unquoted cell is data, because programs that dump a store quote nothing.
-func parseWith(separator, text string, lazy bool) (rows []Row, empty []int, err *Error) {
-	r := csv.NewReader(strings.NewReader(text))
-	r.FieldsPerRecord, r.LazyQuotes = -1, lazy || separator == tab
-	r.TrimLeadingSpace = separator != tab // with tabs it would swallow empty cells
-	r.Comma, _ = utf8.DecodeRuneInString(separator)
-	if len(separator) != utf8.RuneLen(r.Comma) {
-		r.Comma = 0 // invalid, so Read fails
-	}
+// rowsOf returns the records that are not empty, and the numbers of the lines between them.
+func rowsOf(records []record, o Options) (rows []Row, empty []int) {
+	keepsEmptyStrings := o.KeepsEmptyStrings && slices.ContainsFunc(records, record.hasUnquotedCell)
 	next := 0 // the line after the last row
-	for {
-		start := r.InputOffset()
-		cells, readErr := r.Read()
-		if errors.Is(readErr, io.EOF) {
-			return rows, empty, nil
+	for _, r := range records {
+		row := Row{Number: r.line, Cells: r.cells, HasSeparator: len(r.cells) > 1}
+		r.trim(o.TrimsQuoted)
+		for _, column := range r.quoted {
+			if keepsEmptyStrings && r.cells[column] == "" {
+				row.EmptyStrings = append(row.EmptyStrings, column)
+			}
 		}
-		if readErr != nil {
-			return nil, nil, csvError(readErr)
+		minCells := min(1, len(row.EmptyStrings))
+		for len(row.Cells) > minCells && row.Cells[len(row.Cells)-1] == "" {
+			row.Cells = row.Cells[:len(row.Cells)-1]
 		}
-		line, _ := r.FieldPos(0)
-		if separator == tab && !lazy && !closesQuotes(text[start:], cells) {
-			return nil, nil, csvError(&csv.ParseError{StartLine: line, Err: csv.ErrQuote})
-		}
-		end, _ := r.FieldPos(len(cells) - 1)
-		end += 1 + strings.Count(cells[len(cells)-1], "\n")
-		for i, c := range cells {
-			cells[i] = strings.TrimFunc(c, isBlank)
-		}
-		for len(cells) > 0 && cells[len(cells)-1] == "" {
-			cells = cells[:len(cells)-1]
-		}
-		if len(cells) == 0 {
+		if len(row.Cells) == 0 {
 			continue
 		}
-		for ; len(rows) > 0 && next < line; next++ {
+		for ; len(rows) > 0 && next < r.line; next++ {
 			empty = append(empty, next)
 		}
-		rows, next = append(rows, Row{Number: line, Cells: cells}), end
+		rows = append(rows, row)
+		next = r.nextLine
 	}
-}
-
-// closesQuotes reports whether each cell that starts with a quote is quoted correctly. cells is the
-// first record of text, as split at tabs with csv.Reader.LazyQuotes, which also accepts "a and "a"b.
-func closesQuotes(text string, cells []string) bool {
-	text = strings.TrimLeft(text, "\n") // the reader skips empty lines
-	for _, cell := range cells {
-		if strings.HasPrefix(text, `"`) {
-			cell = quote(cell)
-		}
-		rest, matches := strings.CutPrefix(text, cell)
-		if !matches {
-			return false
-		}
-		text = strings.TrimPrefix(rest, tab)
-	}
-	return true
-}
-
-// quote returns a cell in quotes, with its own quotes doubled.
-func quote(cell string) string { return `"` + strings.ReplaceAll(cell, `"`, `""`) + `"` }
-
-// isBlank reports whether r is invisible and is trimmed from the ends of a cell.
-func isBlank(r rune) bool { return unicode.IsSpace(r) || r == '\u200b' || r == '\ufeff' }
-
-// csvError converts an error from package csv.
-func csvError(err error) *Error {
-	var at *csv.ParseError
-	switch {
-	case !errors.As(err, &at):
-		return &Error{0, "invalid separator.",
-			"Use SEPARATOR comma, semicolon, tab, or one character in quotes."}
-	case errors.Is(err, csv.ErrBareQuote):
-		return &Error{at.Line, `a " appears inside an unquoted cell.`,
-			`Quote the cell and double the " in it: "5"" pipe".`}
-	}
-	return &Error{at.StartLine, `a cell that starts with " does not end with one.`,
-		`Double a " inside quotes: "5"" pipe".`}
+	return rows, empty
 }

@@ -2,12 +2,10 @@
 // cells in them.
 //
 //	file ──▸ decode ──▸ text ──▸ parseRows ──▸ rows of cells
-//	         UTF-8, UTF-16,      comma, semicolon
-//	         Windows-1252        or tab
+//	         package textfile    comma, semicolon or tab
 package csvfile
 
 import (
-	"bytes"
 	"strings"
 	"unicode"
 
@@ -21,19 +19,21 @@ type File struct {
 	Rows      []Row
 	Empty     []int // the numbers of the empty lines between the rows
 	Separator string
-	// GuessedWord is a word that is spelt right if Windows-1252 is the right guess. It is "" if the
-	// encoding was not guessed.
-	GuessedWord string
 
 	src      []byte
 	encoding encoding.Encoding
-	text     string // src in UTF-8, with its byte order mark and its line endings
+	text     string // src in UTF-8, with its line endings
 }
 
 // Row is a non-empty row, without its trailing empty cells.
 type Row struct {
 	Number int // of its first line
 	Cells  []string
+
+	// HasSeparator is set if the line has several cells, even if only one is filled.
+	HasSeparator bool
+	// EmptyStrings has the columns that are written as "". See Options.KeepsEmptyStrings.
+	EmptyStrings []int
 }
 
 // Cell returns the cell in a column, or "" if the row has none.
@@ -51,19 +51,33 @@ type Error struct {
 	What, Fix string
 }
 
-// Read parses a file. An empty separator or encoding is detected.
-func Read(src []byte, separator, encoding string) (*File, *Error) {
+// Options say how to read a file.
+type Options struct {
+	Name      string // of the file; in a .tsv file the tab wins a tie between separators
+	Separator string // comma, semicolon, tab, the character itself, or "" to detect it
+	Encoding  string // a WHATWG label, or "" for UTF-8; a byte order mark overrides it
+	Quotes    string // on, off if a quote is an ordinary character, or "" if unspecified
+
+	// TrimsQuoted removes white space around quoted cells too.
+	TrimsQuoted bool
+	// KeepsEmptyStrings sets Row.EmptyStrings, unless the file quotes every cell. A row that has
+	// nothing else has one empty cell.
+	KeepsEmptyStrings bool
+}
+
+// Read parses a file.
+func Read(src []byte, o Options) (*File, *Error) {
 	f := &File{src: src}
-	text, err := f.decode(encoding)
+	text, err := f.decode(o.Encoding)
 	if err != nil {
 		return nil, err
 	}
-	return f, f.parseRows(text, separator)
+	return f, f.parseRows(text, o)
 }
 
 // IsEditable reports whether Edit can keep the bytes of the other cells. Some legacy encodings have
 // two codes for one character.
-func (f *File) IsEditable() bool { return bytes.Equal(f.Edit(nil), f.src) }
+func (f *File) IsEditable() bool { return f.originalEncoding() != nil }
 
 // Edits holds new cells, by Row.Number and column.
 type Edits map[int]map[int]string
@@ -71,8 +85,10 @@ type Edits map[int]map[int]string
 var lineEnd = lazy.Regexp(`\r\n?|\n`)
 
 // Edit returns the file with some cells replaced or added. All other bytes stay as they are.
+// The file must be editable.
 func (f *File) Edit(edits Edits) []byte {
-	starts := []int{len(f.text) - len(strings.TrimPrefix(f.text, byteOrderMark))}
+	original := f.originalEncoding()
+	starts := []int{0}
 	for _, end := range lineEnd().FindAllStringIndex(f.text, -1) {
 		starts = append(starts, end[1])
 	}
@@ -85,12 +101,12 @@ func (f *File) Edit(edits Edits) []byte {
 			for len(fields) <= column {
 				fields = append(fields, "")
 			}
-			fields[column] = f.formatField(value, strings.HasPrefix(fields[column], `"`))
+			fields[column] = f.formatField(original, value, strings.HasPrefix(fields[column], `"`))
 		}
 		text.WriteString(f.text[copied:start] + strings.Join(fields, f.Separator))
 		copied = start + length
 	}
-	out, _ := f.encoding.NewEncoder().String(text.String() + f.text[copied:]) // see IsEditable
+	out, _ := original.NewEncoder().String(text.String() + f.text[copied:]) // it has every character
 	return []byte(out)
 }
 
@@ -101,7 +117,7 @@ func (f *File) rawFields(text string) (fields []string, length int) {
 	for i, r := range text {
 		switch {
 		case r == '"':
-			isData := f.Separator == tab && text[start] != '"' // see parseWith
+			isData := f.Separator == tab && text[start] != '"' // see splitter.split
 			isQuoted = !isQuoted && !isData
 		case isQuoted:
 		case r == '\r' || r == '\n':
@@ -114,8 +130,8 @@ func (f *File) rawFields(text string) (fields []string, length int) {
 }
 
 // formatField quotes a value if necessary, and replaces the characters that the encoding lacks.
-func (f *File) formatField(value string, wasQuoted bool) string {
-	encoder := f.encoding.NewEncoder()
+func (f *File) formatField(e encoding.Encoding, value string, wasQuoted bool) string {
+	encoder := e.NewEncoder()
 	value = strings.Map(func(r rune) rune {
 		if r <= unicode.MaxASCII {
 			return r

@@ -20,6 +20,7 @@ func randomText(random *rand.Rand, parts ...string) string {
 // reader of package csv, with a letter in place of each such quote.
 func TestTabsAgreeWithStrictReader(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
+	tabs := Options{Separator: "tab", Quotes: "on", TrimsQuoted: true}
 	numRefused := 0
 	for range 20_000 {
 		masked := randomText(random, "a", "aQ", `,Q`, "\t", "\t", "\n", "\t\"", "\n\"", "\"\t", `""`, `"`)
@@ -29,14 +30,14 @@ func TestTabsAgreeWithStrictReader(t *testing.T) {
 		if err != nil {
 			if err.(*csv.ParseError).Err == csv.ErrQuote {
 				numRefused++
-				if _, problem := Read([]byte(masked), "tab", ""); problem == nil {
+				if _, problem := Read([]byte(masked), tabs); problem == nil {
 					t.Fatalf("%q is accepted", masked)
 				}
 			}
 			continue
 		}
 		text, want := unmask(masked, records)
-		f, problem := Read([]byte(text), "tab", "")
+		f, problem := Read([]byte(text), tabs)
 		if problem != nil {
 			t.Fatalf("%q: %v", text, problem)
 		}
@@ -71,7 +72,7 @@ func unmask(masked string, records [][]string) (text string, rows []string) {
 }
 
 func TestEditKeepsQuotesThatAreData(t *testing.T) {
-	f, problem := Read([]byte("5\" pipe\t\"a\tb\"\t1\r\nx\ty\t2\r\n"), "", "")
+	f, problem := Read([]byte("5\" pipe\t\"a\tb\"\t1\r\nx\ty\t2\r\n"), Options{})
 	if problem != nil {
 		t.Fatal(problem)
 	}

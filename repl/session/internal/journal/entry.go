@@ -76,6 +76,10 @@ type Import struct {
 	Waited   bool          // the statement's first result was Waiting
 	Failed   bool          // its first result was an error
 	Err      *result.Error // if set, nothing was written
+
+	// Separator and Header are the options with which the file was read, or "" if it did not get so far.
+	Separator, Header string
+	Zone              *time.Location // the session's time zone, for IMPORT INTO
 }
 
 // LoadInput is what the user did during a LOAD, so that BACK and SAVE can reproduce the run.
