@@ -8,9 +8,8 @@ import (
 
 	"golang.org/x/text/encoding"
 
-	"conclave/util/text/textfile"
-
 	"conclave/sql/parse"
+	"conclave/util/text/textfile"
 )
 
 // Script reads a .sql file as psql does. It obeys \connect, skips the harmless commands of psql, and

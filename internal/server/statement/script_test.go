@@ -70,6 +70,7 @@ func TestScript(t *testing.T) {
 		"SET standard_conforming_strings = off; a '\\';'":    `SET standard_conforming_strings = off|a '\';'`,
 		"a;\nb \\gset\n":                                     `a|x.sql:2: \gset is a command of psql: run the file with psql -f`,
 		"BEGIN; a":                                           "BEGIN|a|x.sql: the file ends inside a transaction: add COMMIT",
+		"a;\nb '\xe9'":                                       "x.sql:2: this line is not UTF-8: save the file as UTF-8",
 		"PGDMP\x01\x0e":                                      "x.sql is an archive of pg_dump: convert it with pg_restore -f",
 	} {
 		var r recorder
