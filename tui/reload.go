@@ -33,6 +33,8 @@ type reloader struct {
 	// latest is the latest reload, or nil. Only its job may use it while isReloading is set.
 	latest      *reload
 	isReloading bool
+	// wasCutShort means that a newer save has interrupted the latest reload.
+	wasCutShort bool
 }
 
 // reload is the outcome of a reload's job.
@@ -67,6 +69,14 @@ func (r *reloader) readFile(path string) ([]byte, error) {
 // update follows every message. It reports a finished reload in news, and starts the next one if it can.
 func (r *reloader) update(news *string) (cmd tea.Cmd) {
 	m := r.m
+	if r.isReloading && r.pending != nil && m.jobs.isBusy && m.load == nil {
+		m.stop()
+		r.wasCutShort = true
+	}
+	if r.isReloading && r.wasCutShort && !m.isDriverAhead() {
+		r.isReloading = false
+		*news = ""
+	}
 	if r.isReloading && !m.isDriverAhead() {
 		r.isReloading = false
 		*news = r.describeChange()
@@ -83,7 +93,7 @@ func (r *reloader) update(news *string) (cmd tea.Cmd) {
 	case r.pending.Err != nil:
 		r.offScriptAt = nil
 		r.setObstacle("not reloaded: " + r.pending.Err.Error())
-	case r.pending.Equal(r.shown) && m.questions.script == r.shown.Script:
+	case r.pending.Equal(r.shown) && m.questions.script == r.shown.Script && !r.wasCutShort:
 		r.pending = nil
 		r.setObstacle("")
 		*news = shortName(r.path) + " matches the screen again"
@@ -160,6 +170,7 @@ func (r *reloader) start() tea.Cmd {
 	r.shown = edited
 	r.latest = outcome
 	r.isReloading = true
+	r.wasCutShort = false
 	m.replaceDriver(drive.New(sess, edited.Script))
 	return m.submit(func(d *drive.Driver) error {
 		here, outline := bookmarkOf(old), watch.Outline(d.Player().Outline())

@@ -3,11 +3,13 @@
 package e2e
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"conclave/repl/repltest"
 )
@@ -265,6 +267,48 @@ func TestWatchStopsBeforeAnEffect(t *testing.T) {
 	}
 	l.save("talk.kv", talk)
 	l.shows("step 5 of 6")
+}
+
+func TestWatchTellsALessonFromAFileOfItsName(t *testing.T) {
+	const text = "LESSON transfer\nSOURCE transfer.kv\n"
+	l := newAuthorShell(t, "SAY start\n")
+	l.save("transfer.kv", "PUT ann 1\nDIAGRAM TO a.svg\n")
+	l.run("conclave dash --watch talk.kv --step 1")
+	l.shows("step 1 of 1")
+	l.save("talk.kv", text)
+	l.shows("the reload stops before DIAGRAM in line 2 of transfer.kv")
+}
+
+func TestWatchFollowsImportedFiles(t *testing.T) {
+	l := newAuthorShell(t, "LESSON parts/w.kv\nGET ann\nSAY last\n")
+	l.save("parts/w.kv", "LESSON inner.kv\n")
+	l.save("parts/inner.kv", "SOURCE load.kv\n")
+	l.save("parts/load.kv", "IMPORT a.csv HEADER OFF\n")
+	// All versions of the file have the same size and time.
+	replace := func(text string) {
+		l.save("new.csv", text)
+		path, old := filepath.Join(l.dir, "new.csv"), time.Unix(1e9, 0)
+		if err := errors.Join(os.Chtimes(path, old, old), os.Rename(path, filepath.Join(l.dir, "parts/a.csv"))); err != nil {
+			t.Fatal(err)
+		}
+	}
+	replace("ann,100\n")
+	l.run("conclave dash --watch talk.kv --step 2")
+	l.shows("step 2 of 3", "→ 100")
+	for _, value := range []string{"200", "300"} {
+		replace("ann," + value + "\n")
+		l.shows("step 2 of 3", "→ "+value, "the first change is in step 1")
+	}
+}
+
+func TestNewerSaveEndsAReload(t *testing.T) {
+	l := newAuthorShell(t, talk)
+	l.run("conclave dash --watch talk.kv --step 5")
+	l.shows("step 5 of 6")
+	l.save("talk.kv", "LOAD transfer FOR 10h\n"+talk)
+	l.shows("reloading talk.kv")
+	l.save("talk.kv", "LOAD transfer FOR 10ms\n"+talk)
+	l.shows("step 6 of 7", "PUT zoe 3", "the first change is in step 1")
 }
 
 func TestWatchUsageErrors(t *testing.T) {

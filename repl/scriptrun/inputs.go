@@ -3,6 +3,7 @@ package scriptrun
 import (
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -29,6 +30,10 @@ func InputFiles(scripts ...string) (files []string) {
 				files = append(files, resolve(script, node.File))
 			case lang.Source:
 				queue = append(queue, resolve(script, node.File))
+			case lang.Lesson:
+				if strings.EqualFold(filepath.Ext(node.Name), ".kv") {
+					queue = append(queue, resolve(script, node.Name))
+				}
 			case lang.Explore:
 				queue = append(queue, resolve(script, node.File))
 			case lang.Compare:

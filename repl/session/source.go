@@ -18,6 +18,7 @@ import (
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
 	"conclave/util/text/phrase"
+	"conclave/util/text/shellword"
 )
 
 // maxDepth limits the nesting of SOURCE.
@@ -252,7 +253,11 @@ func (f sourcedFile) finishAtPrompt() *Error {
 
 // adviseAfterStop adds to the error of a SOURCE how many statements were not run, and how to go on.
 func (f sourcedFile) adviseAfterStop(err *Error, report ScriptReport) *Error {
-	lines := report.adviseAfterStop(false, "run conclave -i --keep-going "+lang.Quote(f.path))
+	keepGoing := "run conclave -i --keep-going " + shellword.Quote(f.path)
+	if !shellword.CanPaste(keepGoing) {
+		keepGoing = "run the file with --keep-going"
+	}
+	lines := report.adviseAfterStop(false, keepGoing)
 	if len(lines) == 0 {
 		return err
 	}
@@ -288,13 +293,19 @@ func handleLesson(s *Sessions, call *callState, st lang.Lesson) *Error {
 		call.Result.Text = syllabus.List(lesson.Course(s.config.Lessons), st.Name, nil)
 		return nil
 	}
-	l, err := lesson.Open(s.config.Lessons, st.Name, func(name string) ([]byte, error) {
-		return s.config.ReadFile(stmt.Path(call.Place, name))
+	path, isUsersFile := stmt.Path(call.Place, st.Name), false
+	l, err := lesson.Open(s.config.Lessons, st.Name, func(string) ([]byte, error) {
+		src, err := s.config.ReadFile(path)
+		isUsersFile = err == nil
+		return src, err
 	})
 	if err != nil {
 		return errs.New(errcode.NoSuchLesson, "%s", withFullStop(err))
 	}
-	statements, syntaxErrs := lang.ParseFile(l.File(), l.Source)
+	if !isUsersFile {
+		path = l.File()
+	}
+	statements, syntaxErrs := lang.ParseFile(path, l.Source)
 	if len(syntaxErrs) > 0 {
 		return parseError(syntaxErrs)
 	}
@@ -304,7 +315,7 @@ func handleLesson(s *Sessions, call *callState, st lang.Lesson) *Error {
 	}
 	replacesWork := s.Tooling().HasUnsavedWork()
 	for _, st := range s.Clean() {
-		s.run(st, Place{File: l.File()}, func(*Result) {})
+		s.run(st, Place{File: path}, func(*Result) {})
 	}
 	if s.external != nil {
 		s.external.hasBegun = false // the lesson's own first statement may be a CLUSTER
@@ -320,7 +331,7 @@ func handleLesson(s *Sessions, call *callState, st lang.Lesson) *Error {
 		name = fmt.Sprintf("lesson %d, %s", l.Number, l.Name)
 	}
 	call.Tell("end of " + name + ": you can continue on its cluster")
-	failure := sourcedFile{s, call, l.File()}.run(statements)
+	failure := sourcedFile{s, call, path}.run(statements)
 	if canReturn {
 		call.noteReplacedWork(s, "lesson")
 	}

@@ -2,7 +2,7 @@
 //
 //	files ── Poller ──▸ Read ──▸ Version ──▸ a new driver, which seeks to Bookmark.Find
 //
-// A Poller notices a save. A Version is the script as it was saved, with the files that it runs. A
+// A Poller notices a save. A Version is the script as it was saved, with the files that it reads. A
 // Bookmark finds the user's place in a later version.
 package watch
 
@@ -25,12 +25,19 @@ type Poller struct {
 
 // stamp is the metadata of a file. It is zero if the file is missing.
 type stamp struct {
-	size    int64
-	modTime int64
-	mode    fs.FileMode
-	// isRecent means that another save could still get the same modTime. The file is thus read
+	info fs.FileInfo
+	// isRecent means that another save could still get the same modification time. The file is thus read
 	// once more when that time has passed.
 	isRecent bool
+}
+
+func (s stamp) equal(other stamp) bool {
+	a, b := s.info, other.info
+	if a == nil || b == nil {
+		return a == b
+	}
+	hasSameMetadata := a.Size() == b.Size() && a.ModTime().Equal(b.ModTime()) && a.Mode() == b.Mode()
+	return hasSameMetadata && os.SameFile(a, b) && s.isRecent == other.isRecent
 }
 
 // coarsestTimestamp is the resolution of modification times on FAT, which USB sticks often have.
@@ -43,9 +50,9 @@ func (p *Poller) Look(now time.Time) bool {
 	for _, path := range p.Paths {
 		stamps[path] = stampOf(path, now)
 	}
-	isStable := maps.Equal(stamps, p.previous)
+	isStable := maps.EqualFunc(stamps, p.previous, stamp.equal)
 	p.previous = stamps
-	if !isStable || maps.Equal(stamps, p.reported) {
+	if !isStable || maps.EqualFunc(stamps, p.reported, stamp.equal) {
 		return false
 	}
 	p.reported = stamps
@@ -57,8 +64,7 @@ func stampOf(path string, now time.Time) stamp {
 	if err != nil {
 		return stamp{}
 	}
-	return stamp{
-		size: info.Size(), modTime: info.ModTime().UnixNano(), mode: info.Mode(),
-		isRecent: now.Sub(info.ModTime()).Abs() < coarsestTimestamp,
-	}
+	// On Windows, the first comparison loads the identity of the file that has the path at that time.
+	os.SameFile(info, info)
+	return stamp{info: info, isRecent: now.Sub(info.ModTime()).Abs() < coarsestTimestamp}
 }

@@ -19,7 +19,7 @@ import (
 	"conclave/util/text/textfile"
 )
 
-// Version is a script and the files that it runs, as they were at one time.
+// Version is a script and the files that it reads, as they were at one time.
 type Version struct {
 	// Script is nil if the main file cannot be read or parsed.
 	Script *drive.Script
@@ -30,7 +30,7 @@ type Version struct {
 
 	// files maps the path of each file of this version to its content, or to the error of reading it.
 	files map[string]file
-	// digests identifies the statements that each SOURCE or LESSON of the main file runs, by its canonical text.
+	// digests identifies what each statement of the main file reads from other files, by its canonical text.
 	digests map[string]digest
 }
 
@@ -77,7 +77,7 @@ func Of(script *drive.Script, lessons fs.FS) *Version {
 	if len(stmts) == 0 {
 		v.Err = fmt.Errorf("%s is empty, or has only comments", filepath.Base(script.Name))
 	}
-	s := scanner{version: v, lessons: lessons, scanned: map[string]digest{}, outputs: map[string]bool{}}
+	s := scanner{version: v, lessons: lessons, scanned: map[scriptID]digest{}, outputs: map[string]bool{}}
 	for s.index = range stmts {
 		if included := s.scanStatement(script.Name, stmts[s.index:]); included != (digest{}) {
 			v.digests[stmts[s.index].Canonical()] = included
@@ -123,12 +123,18 @@ type scanner struct {
 	lessons fs.FS
 	index   int // of the main file's statement that is being scanned
 	// scanned has the files that have been visited. The digest is zero until the visit ends.
-	scanned map[string]digest
+	scanned map[scriptID]digest
 	// outputs has the files that the script saves itself. They are not part of the version.
 	outputs map[string]bool
 }
 
-// scanStatement scans rest[0], a statement of the named file. If the statement runs a file, it returns
+// scriptID tells a built-in lesson from a user's file of the same name.
+type scriptID struct {
+	name      string
+	isBuiltIn bool
+}
+
+// scanStatement scans rest[0], a statement of the named file. If the statement reads a file, it returns
 // the digest of that file.
 func (s *scanner) scanStatement(name string, rest []lang.Statement) (included digest) {
 	st, v := rest[0], s.version
@@ -142,12 +148,17 @@ func (s *scanner) scanStatement(name string, rest []lang.Statement) (included di
 		s.outputs[session.ResolvePath(name, node.File)] = true
 	case lang.Source:
 		included, err = s.scanSourced(session.ResolvePath(name, node.File))
-	case lang.Lesson:
-		read := func(file string) ([]byte, error) { return s.read(session.ResolvePath(name, file)) }
-		// A name that is no lesson fails when the statement runs.
-		if l, openErr := lesson.Open(s.lessons, node.Name, read); openErr == nil {
-			included, err = s.scanFile(l.File(), l.Source)
+	case lang.Import:
+		if !node.HasData {
+			included, err = s.scanData(session.ResolvePath(name, node.File))
 		}
+	// These two may name a lesson instead of a file. They run their script without its effects.
+	case lang.Explore:
+		included, _ = s.scanData(session.ResolvePath(name, node.File))
+	case lang.Compare:
+		included, _ = s.scanData(session.ResolvePath(name, node.File))
+	case lang.Lesson:
+		included, err = s.scanLesson(node.Name, session.ResolvePath(name, node.Name))
 	}
 	if err != nil && v.Err == nil && !expectsFileError(rest[1:]) {
 		v.Err = fmt.Errorf("%w (from line %d of %s)", err, st.Pos.Line, filepath.Base(name))
@@ -172,24 +183,48 @@ func (s *scanner) scanSourced(path string) (digest, error) {
 	if err != nil {
 		return digest{}, cannotRead(path, err)
 	}
-	return s.scanFile(path, src)
+	return s.scanFile(scriptID{name: path}, src)
+}
+
+// scanLesson scans the lesson that is called name, which may be the user's file at path.
+func (s *scanner) scanLesson(name, path string) (digest, error) {
+	if l, err := lesson.Open(nil, name, func(string) ([]byte, error) { return s.read(path) }); err == nil {
+		return s.scanFile(scriptID{name: path}, l.Source)
+	}
+	if l, err := lesson.Open(s.lessons, name, nil); err == nil {
+		return s.scanFile(scriptID{name: l.File(), isBuiltIn: true}, l.Source)
+	}
+	// A name that is no lesson fails when the statement runs.
+	return digest{}, nil
+}
+
+// scanData returns a digest of the bytes of a file.
+func (s *scanner) scanData(path string) (digest, error) {
+	if s.outputs[path] {
+		return digest{}, nil
+	}
+	src, err := s.read(path)
+	if err != nil {
+		return digest{}, cannotRead(path, err)
+	}
+	return sha256.Sum256(src), nil
 }
 
 // read adds a file to the version, and returns its content.
 func (s *scanner) read(path string) ([]byte, error) {
 	src, err := s.version.ReadFile(path)
-	src = textfile.Decode(src)
 	s.version.files[path] = file{src, err}
 	return src, err
 }
 
 // scanFile returns a digest of the statements that a file runs, directly or through other files.
-func (s *scanner) scanFile(name string, src []byte) (digest, error) {
-	if known, isKnown := s.scanned[name]; isKnown {
+func (s *scanner) scanFile(id scriptID, src []byte) (digest, error) {
+	if known, isKnown := s.scanned[id]; isKnown {
 		return known, nil
 	}
-	s.scanned[name] = digest{}
-	if len(bytes.TrimSpace(src)) == 0 {
+	s.scanned[id] = digest{}
+	name := id.name
+	if len(bytes.TrimSpace(textfile.Decode(src))) == 0 {
 		return digest{}, errors.New(filepath.Base(name) + " is empty")
 	}
 	stmts, errs := lang.ParseFile(name, src)
@@ -201,8 +236,8 @@ func (s *scanner) scanFile(name string, src []byte) (digest, error) {
 		included := s.scanStatement(name, stmts[i:])
 		fmt.Fprintf(hash, "%s %s: %s\n", included[:], st.Session, st.Canonical())
 	}
-	s.scanned[name] = digest(hash.Sum(nil))
-	return s.scanned[name], nil
+	s.scanned[id] = digest(hash.Sum(nil))
+	return s.scanned[id], nil
 }
 
 func cannotRead(path string, err error) error {

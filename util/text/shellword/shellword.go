@@ -16,7 +16,16 @@ func Quote(s string) string {
 	return quotePOSIX(s)
 }
 
+// CanPaste reports whether this system's shells all read back the words of a command, which Quote
+// has quoted. A command for which it is false must not be printed.
+func CanPaste(command string) bool { return runtime.GOOS != "windows" || canPasteOnWindows(command) }
+
+func canPasteOnWindows(command string) bool { return !specialInWindowsQuotes().MatchString(command) }
+
 var (
+	// Within double quotes, PowerShell expands $ and `, ends the string at a curly quote, and does not
+	// know \". cmd expands %NAME%, and ends the command at a line break.
+	specialInWindowsQuotes = lazy.Regexp("[$`“”„\r\n]|%.*%|" + `\\"`)
 	// zsh expands a word that starts with =.
 	plainPOSIX = lazy.Regexp(`^[\w@%+:,./-][\w@%+=:,./-]*$`)
 	// In PowerShell, a comma builds an array, and @ expands one.

@@ -48,3 +48,20 @@ func TestQuoteWindows(t *testing.T) {
 		}
 	}
 }
+
+func TestCanPasteOnWindows(t *testing.T) {
+	for word, want := range map[string]bool{
+		`C:\Ann's talks\a & b.kv`: true,
+		`50% off.kv`:              true,
+		`cost $5 run.kv`:          false,
+		"a`b":                     false,
+		`%TEMP%.kv`:               false,
+		`say "a"`:                 false,
+		`say “a”`:                 false,
+		"a\nb":                    false,
+	} {
+		if got := canPasteOnWindows("conclave dash " + quoteWindows(word)); got != want {
+			t.Errorf("%s: got %v, want %v", word, got, want)
+		}
+	}
+}
