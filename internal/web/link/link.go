@@ -75,6 +75,9 @@ type file struct {
 
 func run(o *repl.Options, site string, paths []string) int {
 	files, err := readFiles(paths)
+	if err == nil {
+		err = checkInputs(files)
+	}
 	if err != nil {
 		fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(err.Error()))
 		return 2
