@@ -484,3 +484,12 @@ func TestScriptErrorAppearsOnce(t *testing.T) {
 		t.Errorf("the output is %s", s.Wrote())
 	}
 }
+
+func TestCommandInAdviceIsNotWrapped(t *testing.T) {
+	s := newScreen(t, t.TempDir())
+	s.Start()
+	s.TypedAt("kv> ", `IMPORT a.json DATA '{"a":1,"b":2}'`)
+	s.Expect(`jq -rs "if .[1] then . else .[0] end | to_entries[] | (.value|select(.key?)) // . | ` +
+		`[.key, (.value|tostring)] | @csv" in.json >out.csv`)
+	s.Typed("\x04").Ends(0)
+}

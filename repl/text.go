@@ -216,7 +216,10 @@ func (t *Text) appendError(dst []byte, r *session.Result) []byte {
 	}
 	message := strings.TrimSpace(strings.TrimSuffix(e.Message, advice))
 	dst = t.appendLine(dst, label{red, e.Code}, lang.Escape(message), t.notesFor(r))
-	if advice != "" {
+	// After a colon, the advice is a command to paste, which a line break would split.
+	if isCommand := strings.HasSuffix(message, ":"); isCommand {
+		dst = append(append(dst, lang.Escape(advice)...), '\n')
+	} else if advice != "" {
 		dst = t.appendDetail(dst, lang.Escape(advice))
 	}
 	if r.Outcome == "committed" {

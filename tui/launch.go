@@ -180,7 +180,7 @@ func (l *launch) noteQuit(m *model) {
 	}
 	command := strings.Join(append(words, "--step", strconv.Itoa(step)), " ")
 	// A name with control characters cannot be printed both safely and exactly.
-	if lang.Escape(command) == command {
+	if lang.Escape(command) == command && shellword.CanPaste(command) {
 		l.resumeCommand = command
 	}
 }

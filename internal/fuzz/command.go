@@ -17,6 +17,7 @@ import (
 	"conclave/util/osfile/userfile"
 	"conclave/util/text/phrase"
 	"conclave/util/text/progress"
+	"conclave/util/text/shellword"
 )
 
 // Command returns the `conclave fuzz` subcommand.
@@ -135,8 +136,12 @@ func (f *fuzzCommand) reportFailure(o *repl.Options, res *seedResult) {
 		fmt.Fprintf(o.Stderr, "conclave: %s\n", lang.Escape(err.Error()))
 		return
 	}
-	fmt.Fprintf(o.Stdout, "     shrunk to %d of %d lines in %d runs: conclave %s\n\n",
-		len(lines), len(res.sim.lines), runs, lang.Escape(name))
+	shown := "conclave " + shellword.Quote(name)
+	if !shellword.CanPaste(shown) {
+		shown = name
+	}
+	fmt.Fprintf(o.Stdout, "     shrunk to %d of %d lines in %d runs: %s\n\n",
+		len(lines), len(res.sim.lines), runs, lang.Escape(shown))
 	if !isVisible {
 		fmt.Fprintf(o.Stdout,
 			"     %s passes at the prompt: only the command above detects the violation.\n\n",

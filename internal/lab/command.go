@@ -18,6 +18,7 @@ import (
 	"conclave/repl/command"
 	"conclave/repl/grade/gradebook"
 	"conclave/util/text/kvtext"
+	"conclave/util/text/shellword"
 )
 
 const labName = "2pc"
@@ -95,8 +96,12 @@ func (opts *options) writeStarter(o *repl.Options, folder string) int {
 	if err != nil {
 		return printError(o, err)
 	}
-	return o.Print(fmt.Sprintf("Wrote %s. Read the task, fill in the handlers, and check them:\n\n"+
-		"  conclave lab %s\n  conclave lab %[2]s -- %s\n", kvtext.Escape(path), labName, kvtext.Escape(commandLine)))
+	text := fmt.Sprintf("Wrote %s. Read the task, fill in the handlers, and check them:\n\n"+
+		"  conclave lab %s\n", kvtext.Escape(path), labName)
+	if shellword.CanPaste(commandLine) {
+		text += fmt.Sprintf("  conclave lab %s -- %s\n", labName, kvtext.Escape(commandLine))
+	}
+	return o.Print(text)
 }
 
 func printError(o *repl.Options, err error) int {

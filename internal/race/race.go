@@ -110,7 +110,9 @@ func save(o *repl.Options, e *environment, r *report.Result) error {
 	if err := first.Save(e.opts.Save, config, e.db.InitialKeys(), e.db.Initial); err != nil {
 		return fmt.Errorf("--save: %w", err)
 	}
-	r.Notes = append(r.Notes, "To watch the first finding: conclave dash "+shellword.Quote(e.opts.Save))
+	if command := "conclave dash " + shellword.Quote(e.opts.Save); shellword.CanPaste(command) {
+		r.Notes = append(r.Notes, "To watch the first finding: "+command)
+	}
 	return nil
 }
 

@@ -64,9 +64,11 @@ func (r *Report) writeExamples(dir string, stderr io.Writer) (paragraph string, 
 	if strings.HasPrefix(shown, "-") {
 		shown = "./" + shown
 	}
-	paragraph = fmt.Sprintf("\nWrote %s. To watch one:\n  conclave dash %s\n",
-		phrase.Count(len(written), "example"), lang.Escape(shellword.Quote(shown)))
-	return paragraph, len(written) == len(r.examples)
+	paragraph = "\nWrote " + phrase.Count(len(written), "example") + "."
+	if command := "conclave dash " + shellword.Quote(shown); shellword.CanPaste(command) {
+		paragraph += " To watch one:\n  " + lang.Escape(command)
+	}
+	return paragraph + "\n", len(written) == len(r.examples)
 }
 
 // exampleNames returns the file name of each example, such as carol-GET-bob-10.kv. The names differ

@@ -129,9 +129,9 @@ func optionsOf(st lang.Import) sheet.Options {
 
 // jqExample writes a key and a value for each member of an object, each element of an array, or each
 // of several JSON lines. A record such as {"key": "a", "value": 1} supplies its own key.
-// The files come first, so that the command is wrapped only within its quotes, and can be pasted.
-const jqExample = `jq -rs <in.json >out.csv 'if .[1] then . else .[0] end | to_entries[] | ` +
-	`(.value|select(.key?)) // . | [.key, (.value|tostring)] | @csv'`
+// Its double quotes work in sh, cmd and PowerShell.
+const jqExample = `jq -rs "if .[1] then . else .[0] end | to_entries[] | ` +
+	`(.value|select(.key?)) // . | [.key, (.value|tostring)] | @csv" in.json >out.csv`
 
 // importError returns the error for a file that could not be read.
 func importError(st lang.Import, src []byte, parseErr *sheet.Error) *Error {

@@ -11,9 +11,9 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 
 	"conclave/util/osfile/userfile"
+	"conclave/util/text/shellword"
 )
 
 //go:embed python/mine.py go/mine.go javascript/mine.js java/Mine.java
@@ -53,10 +53,7 @@ func Write(language, folder string) (path, command string, err error) {
 	if runtime.GOOS == "windows" && language == "python" {
 		s.command = "python"
 	}
-	if strings.ContainsAny(path, " '&()") {
-		return path, s.command + ` "` + path + `"`, nil
-	}
-	return path, s.command + " " + path, nil
+	return path, s.command + " " + shellword.Quote(filepath.ToSlash(path)), nil
 }
 
 func create(path string, content []byte) error {

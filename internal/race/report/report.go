@@ -14,6 +14,7 @@ import (
 	"conclave/internal/race/outcome"
 	"conclave/internal/race/search"
 	"conclave/util/text/phrase"
+	"conclave/util/text/shellword"
 )
 
 // Kind classifies a finding.
@@ -211,7 +212,10 @@ func (f *Finding) titles() (all []string) {
 	return all
 }
 
-// replayWords returns the command that replays the finding.
+// replayWords returns the command that replays the finding, or nil if it cannot be quoted.
 func (f *Finding) replayWords() []string {
+	if !shellword.CanPaste(strings.Join(f.in.Invocation, " ")) {
+		return nil
+	}
 	return append([]string{"conclave race --replay " + f.Schedule.String()}, f.in.Invocation...)
 }

@@ -143,6 +143,9 @@ func (w *writer) finding(r *Result, label string, f *Finding, hasSameRun bool) {
 	if runtime.GOOS == "windows" { // cmd.exe and PowerShell continue a line in different ways
 		lines = []string{strings.Join(lines, " ")}
 	}
+	if f.replayWords() == nil {
+		lines = []string{"add --replay " + f.Schedule.String() + " to your command"}
+	}
 	w.line("  " + escapeLines(strings.Join(lines, " \\\n    ")))
 	w.labelled(cells.Heading, "ID: ", f.ID)
 }
