@@ -1,6 +1,8 @@
 package repl
 
 import (
+	"errors"
+	"fmt"
 	"iter"
 
 	"github.com/charmbracelet/x/ansi"
@@ -9,6 +11,7 @@ import (
 	"conclave/repl/lang/input"
 	"conclave/repl/session/prompt"
 	"conclave/repl/terminal"
+	"conclave/util/text/kvtext"
 	"conclave/util/text/phrase"
 )
 
@@ -26,6 +29,10 @@ func (r *runner) readEntries(reader *input.Prompt) iter.Seq2[input.Entry, error]
 	return func(yield func(input.Entry, error) bool) {
 		for {
 			line, following, err := r.readLine(reader)
+			if errors.Is(err, terminal.ErrLineCut) {
+				r.refuseCutLine(reader, line)
+				return
+			}
 			if err != nil {
 				discarded := reader.Held() + line
 				reader.Discard()
@@ -74,7 +81,7 @@ func (r *runner) readLine(reader *input.Prompt) (text string, following []string
 	defer func() { r.tty.Complete = complete }()
 	r.tty.Complete = func(before string, widest int) (string, []string, string) {
 		if before == "" && !reader.IsOpen() && r.fix != "" {
-			return "", []string{lang.Escape(r.fix)}, ""
+			return "", []string{kvtext.EscapeUnsafe(r.fix)}, ""
 		}
 		return complete(reader.Held()+before, widest)
 	}
@@ -100,11 +107,7 @@ func (r *runner) beginPaste(reader *input.Prompt, lines []string) bool {
 		return true
 	}
 	r.tty.TakeRestOfPaste()
-	if r.remote != nil {
-		r.remote.refusePaste(refusal.Stmts)
-	} else {
-		r.sess.Load().Tooling().RefusePaste(refusal.Stmts)
-	}
+	r.recordRefused(refusal.Stmts)
 	r.announce(label{red, "error " + lang.CodeSyntax}, refusal.Summary())
 	for _, e := range refusal.Errors {
 		r.showPasteError(e)
@@ -113,6 +116,25 @@ func (r *runner) beginPaste(reader *input.Prompt, lines []string) bool {
 	// Tab types no fix now, because one corrected line would run without the others.
 	r.fix = ""
 	return false
+}
+
+// refuseCutLine drops a line whose end may be missing, together with the statement that it continues.
+func (r *runner) refuseCutLine(reader *input.Prompt, line string) {
+	r.recordRefused(reader.SkipRestOfPaste([]string{line}))
+	reader.Discard()
+	reader.CountLine()
+	r.announce(label{red, "error " + lang.CodeLimit}, fmt.Sprintf("the terminal cuts a line at %s, so this "+
+		"statement was not run. Put it in a file, and SOURCE that.", phrase.Count(terminal.CanonicalLineSize(), "byte")))
+	r.fix = ""
+}
+
+// recordRefused tells the sessions of statements that do not run, so that COMMIT can name the missing writes.
+func (r *runner) recordRefused(stmts []lang.Statement) {
+	if r.remote != nil {
+		r.remote.refusePaste(stmts)
+	} else {
+		r.sess.Load().Tooling().RefusePaste(stmts)
+	}
 }
 
 // showPasteError quotes a faulty line of a paste, with its error and its correction.

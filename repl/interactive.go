@@ -222,7 +222,6 @@ func (p *promptLoop) interruptLine() {
 		if p.remote != nil && p.remote.interruptLine() {
 			return
 		}
-		// The terminal has discarded the typed line, so the prompt must be printed again.
 		p.tty.Dropped()
 		return
 	}

@@ -222,7 +222,7 @@ func (p *promptLine) pasteLines(lines []string, tail string) tea.Cmd {
 // SQL.
 func singleLine(text string) string {
 	text = strings.TrimRight(lineEndings.Replace(text), "\n")
-	return lang.Escape(lang.OneLine(kvtext.TabsAsSpaces(text)))
+	return kvtext.EscapeUnsafe(lang.OneLine(kvtext.TabsAsSpaces(text)))
 }
 
 // lineEndings converts line endings to "\n".

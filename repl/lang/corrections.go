@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"conclave/repl/lang/trait"
+	"conclave/util/text/kvtext"
 	"conclave/util/text/phrase"
 	"conclave/util/text/synonym"
 )
@@ -53,7 +54,7 @@ func misspeltKeyword(toks []token) string {
 // spellOut returns st for a message, or "" if it is too long.
 func spellOut(st Stmt) string {
 	const longest = 60
-	if text := Escape(Canonical(st)); len(text) <= longest {
+	if text := kvtext.EscapeUnsafe(Canonical(st)); len(text) <= longest {
 		return text
 	}
 	return ""

@@ -3,6 +3,8 @@ package lang
 import (
 	"strings"
 	"unicode/utf8"
+
+	"conclave/util/text/kvtext"
 )
 
 const hex = "0123456789abcdef"
@@ -69,7 +71,7 @@ func appendRune(dst []byte, s string, r rune) []byte {
 	switch {
 	case r == utf8.RuneError && len(s) == 1:
 		return append(dst, '\\', '\\', 'x', hex[s[0]>>4], hex[s[0]&15])
-	case Escape(s) == s:
+	case kvtext.IsSafe(s):
 		return append(dst, s...)
 	}
 	return append(dst, '\\', 'u', hex[r>>12&15], hex[r>>8&15], hex[r>>4&15], hex[r&15])

@@ -44,7 +44,7 @@ var lineCases = []struct{ line, want string }{
 	{"GET a\r\n", "GET a"},
 	{"\tGET\ta \t", "GET a"},
 	{"PUT\u00a0a\u30001\u200b", "PUT a 1"},
-	{"PUT 'a\u00a0b' \"\u200b\"; SAY a\u00a0b", "PUT \"a\u00a0b\" \"\u200b\" ~ SAY a\u00a0b"},
+	{"PUT 'a\u00a0b' \"\u200b\"; SAY a\u00a0b", "PUT \"a\u00a0b\" \"\\u200b\" ~ SAY a\u00a0b"},
 	{"GET l\u2019eau; GET '\u201ca\u201d'", "GET l\u2019eau ~ GET \"\u201ca\u201d\""},
 	// The prompt may be pasted with its statement.
 	{"kv> put bob 1", "PUT bob 1"},

@@ -28,8 +28,8 @@ func quoteInStatement(s string, keywords ...string) string {
 }
 
 // Escape makes s safe to print on a terminal. It replaces C0 and C1 control characters, DEL, bidi
-// marks and invalid UTF-8 with Go escapes. Backslashes are left alone, so Escape is idempotent but
-// not reversible; use Quote for text that must parse again.
+// marks, invisible characters and invalid UTF-8 with Go escapes. Backslashes are left alone, so Escape is
+// idempotent but not reversible; use Quote for text that must parse again.
 func Escape(s string) string { return kvtext.Escape(s) }
 
 // Nearest returns the word that s is most likely a misspelling of, or "".

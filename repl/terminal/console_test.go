@@ -34,7 +34,7 @@ func TestConsoleDecoder(t *testing.T) {
 // A console in line mode ends each line with \r\n.
 func TestConsoleLines(t *testing.T) {
 	k := newKeyboard(strings.NewReader("GET a\r\n"))
-	if line, err := k.readLine(alwaysReady); line != "GET a" || err != nil {
+	if line, err := k.readLine(); line != "GET a" || err != nil {
 		t.Errorf("got %q, %v", line, err)
 	}
 }

@@ -6,11 +6,12 @@
 //	       (bytes)     (keys, text)  └── Keys      the dashboard
 //
 // A Terminal lives as long as the process and reads only on demand, so typeahead is never lost. It
-// has three modes:
+// has four modes:
 //
 //	original   the settings found at startup
 //	edit       raw: every key is input, including Ctrl-C
 //	running    a statement is running: Ctrl-C sends SIGINT, and other input waits without echo
+//	line       canonical, and Ctrl-C ends the line as input; only on Linux, while a line is read
 //
 // Close restores the original mode, and so does Ctrl-Z while the process is stopped. With TERM=dumb
 // the terminal stays in canonical mode, edits lines itself, and receives no control sequences. So it

@@ -3,6 +3,7 @@ package terminal
 import (
 	"errors"
 	"io"
+	"runtime"
 	"strings"
 	"sync"
 
@@ -15,6 +16,10 @@ import (
 
 // ErrInterrupted is returned by ReadLine when the user presses Ctrl-C.
 var ErrInterrupted = errors.New("interrupted")
+
+// ErrLineCut is returned by ReadLine with a line that fills the buffer of a terminal in canonical mode.
+// The terminal drops the rest of such a line without any sign.
+var ErrLineCut = errors.New("the line fills the terminal's buffer")
 
 // editor passes keys from the terminal to the readline library and draws the line. readline holds
 // the text and implements the editing commands, but never touches the terminal; buf is its wrapper.
@@ -86,6 +91,12 @@ func (t *Terminal) ReadLine(prompt string) (line Input, err error) {
 
 // readCanonical reads a line from a terminal that does its own editing.
 func (e *editor) readCanonical(prompt string) (string, error) {
+	// A signal can arrive after the next line, which would then complete the discarded statement. The BSDs
+	// keep the signal, because only that gets through once their buffer is full.
+	if runtime.GOOS == "linux" {
+		defer e.set(e.current())
+		e.set(modeLine)
+	}
 	e.mu.Lock()
 	e.prompt = prompt
 	if !e.isLineEntered {
@@ -93,8 +104,8 @@ func (e *editor) readCanonical(prompt string) (string, error) {
 	}
 	e.isLineEntered = false
 	e.mu.Unlock()
-	line, err := e.keys.readLine(alwaysReady)
-	if err != nil {
+	line, err := e.keys.readLine()
+	if err != nil && !errors.Is(err, ErrLineCut) {
 		e.write("\n")
 	}
 	return line, err

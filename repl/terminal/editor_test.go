@@ -10,6 +10,7 @@ import (
 
 	"conclave/repl/lang"
 	"conclave/util/testutil/testsize"
+	"conclave/util/text/kvtext"
 )
 
 const (
@@ -188,7 +189,7 @@ func TestRandomKeys(t *testing.T) {
 		for line := ""; line != "the end"; {
 			line, _ = e.edit("> ")
 			hasAlias := strings.ContainsFunc(line, func(r rune) bool { return r >= firstAlias })
-			if lang.Escape(line) != line || hasAlias {
+			if kvtext.EscapeUnsafe(line) != line || hasAlias {
 				t.Fatalf("vi=%v: got line %q", vi, line)
 			}
 		}

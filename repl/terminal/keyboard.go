@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -26,6 +27,7 @@ type keyboard struct {
 	wanted    bool // a consumer is waiting for input
 	reading   bool // readLoop is blocked in Read
 	stopping  bool // PAUSE must return without a key
+	dropped   bool // Ctrl-C has discarded a line in canonical mode, which readLine has yet to report
 	canonical int  // pending bytes typed in canonical mode, before Terminal.Hold
 
 	numReads int  // the reads that have returned input
@@ -155,14 +157,44 @@ func (k *keyboard) readToken(searching bool) (tok token, err error) {
 	return tok, err
 }
 
-// readLine returns the next line from a terminal in canonical mode.
-func (k *keyboard) readLine(ready func() (bool, error)) (line string, err error) {
-	err = k.consume(ready, func(raw []byte) (int, bool) {
-		n := bytes.IndexByte(raw, '\n') + 1
-		line = kvtext.EscapeExceptTabs(strings.TrimSuffix(string(raw[:max(n-1, 0)]), "\r"))
+const ctrlC = '\x03'
+
+// readLine returns the next line from a terminal in canonical mode. Except in modeLine, Ctrl-C is a
+// signal, whose handler calls Terminal.Dropped, or Terminal.Stop during a PAUSE.
+func (k *keyboard) readLine() (line string, err error) {
+	k.mu.Lock()
+	wasStopping := k.stopping
+	k.mu.Unlock()
+	unlessInterrupted := func() (bool, error) {
+		if !k.dropped && (wasStopping || !k.stopping) {
+			return true, nil
+		}
+		k.dropped = false
+		// Ctrl-D may have sent the start of the discarded line already.
+		k.raw = k.raw[:bytes.LastIndexByte(k.raw, '\n')+1]
+		return false, ErrInterrupted
+	}
+	err = k.consume(unlessInterrupted, func(raw []byte) (int, bool) {
+		n := bytes.IndexAny(raw, "\n"+string(ctrlC)) + 1
+		line = string(raw[:n])
 		return n, n > 0
 	})
-	return line, err
+	line, isInterrupted := strings.CutSuffix(strings.TrimSuffix(line, "\n"), string(ctrlC))
+	if isInterrupted {
+		err = ErrInterrupted
+	} else if len(line) >= CanonicalLineSize() {
+		err = ErrLineCut
+	}
+	return kvtext.EscapeExceptTabs(strings.TrimSuffix(line, "\r")), err
+}
+
+// CanonicalLineSize returns the length in bytes at which a terminal in canonical mode cuts a line.
+func CanonicalLineSize() int {
+	switch runtime.GOOS {
+	case "darwin", "dragonfly", "freebsd", "netbsd", "openbsd":
+		return 1023 // MAX_CANON includes the newline
+	}
+	return 4095
 }
 
 // escapeTimeout is how long an ESC that has arrived alone may still become a sequence.

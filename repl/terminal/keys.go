@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"conclave/repl/lang"
+	"conclave/util/text/kvtext"
 	"conclave/util/text/lazy"
 )
 
@@ -78,16 +79,38 @@ func nextRawKey(b []byte) (n int, key []byte) {
 		if end := bytes.Index(b, []byte(pasteEnd)); end >= 0 {
 			n = end + len(pasteEnd)
 		}
-		return n, b[:n:n]
+		return n, escapeUndecodable(b[:n])
 	case b[0] == 0x1b && len(b) > 1:
 		n = sequenceLength(b)
 		return n, usualSequence(b[:n:n])
 	}
 	if n = statementLength(b); n > 0 {
-		return n, slices.Concat([]byte(pasteBegin), b[:n], []byte(pasteEnd))
+		return n, asPaste(b[:n])
 	}
-	_, n = utf8.DecodeRune(b)
+	r, n := utf8.DecodeRune(b)
+	if r == utf8.RuneError {
+		return n, asPaste(b[:n])
+	}
 	return n, b[:n:n]
+}
+
+func asPaste(text []byte) []byte {
+	return slices.Concat([]byte(pasteBegin), escapeUndecodable(text), []byte(pasteEnd))
+}
+
+// escapeUndecodable replaces invalid UTF-8 with escapes, as the prompt does. Bubble Tea would drop
+// such bytes, and U+FFFD too.
+func escapeUndecodable(text []byte) (escaped []byte) {
+	for len(text) > 0 {
+		r, size := utf8.DecodeRune(text)
+		if r == utf8.RuneError {
+			escaped = append(escaped, kvtext.EscapeRune(r, size, text[0])...)
+		} else {
+			escaped = append(escaped, text[:size]...)
+		}
+		text = text[size:]
+	}
+	return escaped
 }
 
 // usualSequences has the bytes that most terminals send for each key that the scanner knows in several forms.

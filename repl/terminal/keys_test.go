@@ -66,3 +66,15 @@ func TestSequenceInTwoReads(t *testing.T) {
 		}
 	}
 }
+
+func TestDashboardGetsEscapesForInvalidBytes(t *testing.T) {
+	for input, want := range map[string]string{
+		pasteBegin + "caf\xe9\ré\ufffd" + pasteEnd: "caf\\xe9\ré\\ufffd",
+		"PUT a caf\xe9 x\r":                        `PUT a caf\xe9 x`,
+		"\xe9 x":                                   `\xe9`,
+	} {
+		if _, key := nextRawKey([]byte(input)); string(key) != pasteBegin+want+pasteEnd {
+			t.Errorf("%q arrives as %q, want a paste of %q", input, key, want)
+		}
+	}
+}

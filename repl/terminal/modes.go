@@ -14,7 +14,11 @@ const (
 	modeOriginal mode = iota // the settings found at startup
 	modeEdit                 // raw: every key is input, including Ctrl-C
 	modeRunning              // a statement is running: no echo; Ctrl-C and Ctrl-\ send signals
+	modeLine                 // like modeOriginal, but Ctrl-C ends the line instead of sending a signal
 )
+
+// isCanonical reports whether the terminal edits the line in mode m.
+func (m mode) isCanonical() bool { return m == modeOriginal || m == modeLine }
 
 // writeBracketedPaste turns bracketed paste on or off. Terminals without it ignore the request.
 func writeBracketedPaste(f *os.File, on bool) {

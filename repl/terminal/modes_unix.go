@@ -58,12 +58,16 @@ func (ms *modes) apply(m mode) {
 	if ms.plain && m == modeOriginal && ms.mode == modeOriginal {
 		return
 	}
-	if (m == modeOriginal) != (ms.mode == modeOriginal) {
-		ms.setBracketedPaste(m != modeOriginal)
+	if m.isCanonical() != ms.mode.isCanonical() {
+		ms.setBracketedPaste(!m.isCanonical())
 	}
 	ms.mode = m
 	attr := ms.saved
-	if m != modeOriginal {
+	if m == modeLine {
+		attr.Cc[unix.VINTR] = disabledKey
+		attr.Cc[unix.VEOL] = ctrlC
+	}
+	if !m.isCanonical() {
 		attr.Iflag &^= unix.IGNBRK | unix.BRKINT | unix.PARMRK | unix.ISTRIP | unix.INLCR |
 			unix.IGNCR | unix.ICRNL | unix.IXON
 		attr.Lflag &^= unix.ECHO | unix.ECHONL | unix.ICANON | unix.IEXTEN

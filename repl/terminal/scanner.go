@@ -57,7 +57,7 @@ func (s *scanner) next(b []byte) (token, int) {
 		return scanControl(b)
 	}
 	n := printableLength(b)
-	return token{text: kvtext.Escape(string(b[:n]))}, n
+	return token{text: kvtext.EscapeUnsafe(string(b[:n]))}, n
 }
 
 // scanControl scans one control character.

@@ -133,13 +133,12 @@ func (t *Terminal) promptForKey(format string) string {
 // stays in effect until Stop(false).
 func (t *Terminal) Stop(on bool) { t.keys.setStopping(on) }
 
-// Dropped tells the Terminal that Ctrl-C arrived as a signal. A terminal in canonical mode has then
-// discarded the line, so the prompt is printed again. The editor gets it as a key.
+// Dropped tells the Terminal that Ctrl-C arrived as a signal, so that ReadLine returns ErrInterrupted.
 func (t *Terminal) Dropped() {
 	if t.plain {
-		t.editor.refresh(false)
+		t.keys.update(func() { t.keys.dropped = true })
 	} else {
-		t.keys.update(func() { t.keys.raw = append(t.keys.raw, '\x03') })
+		t.keys.update(func() { t.keys.raw = append(t.keys.raw, ctrlC) })
 	}
 }
 

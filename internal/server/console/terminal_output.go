@@ -15,6 +15,7 @@ import (
 	"conclave/sql/conn"
 	"conclave/sql/sqlerr"
 	"conclave/util/draw/palette"
+	"conclave/util/text/kvtext"
 )
 
 // maxWidth bounds the padding that a client can ask for.
@@ -75,7 +76,7 @@ func (o *terminalOutput) show(t *terminal, r session.Result) {
 	}
 	if !o.isTyped {
 		for _, w := range r.Warnings {
-			reply.Warnings = append(reply.Warnings, remote.Warning{Message: lang.Escape(w.Message), Fix: lang.Escape(w.Fix)})
+			reply.Warnings = append(reply.Warnings, remote.Warning{Message: lang.Escape(w.Message), Fix: kvtext.EscapeUnsafe(w.Fix)})
 		}
 		r.Warnings = nil
 	}
@@ -158,7 +159,7 @@ func (t *terminal) flush() {
 
 func (t *terminal) status() remote.Status {
 	status := remote.Status{
-		Standing: t.standing(), Fix: lang.Escape(t.output.fix), HasQuit: t.hasQuit, WasCancelled: t.wasCancelled,
+		Standing: t.standing(), Fix: kvtext.EscapeUnsafe(t.output.fix), HasQuit: t.hasQuit, WasCancelled: t.wasCancelled,
 		IsLinear: t.output.display.IsLinear,
 	}
 	if t.lost != nil {

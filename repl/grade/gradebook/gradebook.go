@@ -66,7 +66,9 @@ func formatPoints(points float64) string { return strconv.FormatFloat(points, 'f
 var formulaStart = lazy.Regexp(`(^|;)([\s"]*[-=+@＝＋－＠])`)
 
 // asText puts an apostrophe before anything that a spreadsheet would take for a formula.
-func asText(cell string) string { return formulaStart().ReplaceAllString(kvtext.Escape(cell), "$1'$2") }
+func asText(cell string) string {
+	return formulaStart().ReplaceAllString(kvtext.EscapeUnsafe(cell), "$1'$2")
+}
 
 func csvLine(cells []string) string {
 	for i, cell := range cells {

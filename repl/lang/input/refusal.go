@@ -109,7 +109,7 @@ func correction(stmts []lang.Statement) string {
 			corrected = append(corrected, own)
 		}
 	}
-	return lang.Escape(lang.Ended(lang.InOneLine(corrected)))
+	return kvtext.EscapeUnsafe(lang.Ended(lang.InOneLine(corrected)))
 }
 
 // excerpt returns a line as it is quoted. Of a long line, that is the part around a column.

@@ -354,9 +354,15 @@ func formatStored(key, value string, n int) string {
 	return cmp.Or(describeSaga(key, value), formatValue(value, n))
 }
 
+// deletionMark is what a card shows in place of the value of a deleted key.
+const deletionMark = "(deleted)"
+
 // formatValue formats a value for a card in at most n runes. An SQL row quotes its own columns, and
 // so is not quoted again.
 func formatValue(value string, n int) string {
+	if looksLikeDeletion := value == "deleted" || value == deletionMark; looksLikeDeletion {
+		return sanitizeTo(kvtext.Quoted(value), n)
+	}
 	if !scene.IsRow(value) {
 		return formatDataTo(value, n)
 	}

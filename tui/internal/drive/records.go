@@ -162,11 +162,13 @@ func fitWrite(w view.Write) view.Write {
 }
 
 // quoteIfAmbiguous returns a value as a record shows it, which is as it is stored. The empty value and the
-// word NIL are quoted, and so is a value that looks quoted. An SQL row loses its backslashes.
+// word NIL are quoted, and so is a value that looks quoted or deleted. An SQL row loses its backslashes.
 func quoteIfAmbiguous(value string) string {
 	switch {
 	case value == "", strings.EqualFold(value, "NIL"), value[0] == '"', value[0] == '\'':
 		return formatData(value)
+	case value == deletionMark:
+		return kvtext.Quoted(value)
 	case scene.IsRow(value):
 		return kvtext.Requote(value)
 	}

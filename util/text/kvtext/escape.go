@@ -6,10 +6,19 @@ import (
 	"unicode/utf8"
 )
 
-// Escape makes s safe to print on a terminal. It replaces C0 and C1 control characters, DEL, bidi
-// marks and invalid UTF-8 with Go escapes. Backslashes are left alone, so Escape is idempotent but
+// Escape prepares s for a reader. It replaces C0 and C1 control characters, DEL, bidi marks, invisible
+// characters and invalid UTF-8 with Go escapes. Backslashes are left alone, so Escape is idempotent but
 // not reversible; use Quote for text that must parse again.
 func Escape(s string) string {
+	if ClassesOf(s)&NotPlainASCII == 0 {
+		return s
+	}
+	return EscapeUnsafe(escapeInvisible(s))
+}
+
+// EscapeUnsafe is like Escape, but keeps invisible characters. It is for input, and for output that
+// a program reads.
+func EscapeUnsafe(s string) string {
 	if IsSafe(s) {
 		return s
 	}
@@ -70,6 +79,8 @@ func EscapeRune(r rune, size int, first byte) string {
 		return `\t`
 	case r < 0x80:
 		return fmt.Sprintf(`\x%02x`, r)
+	case r > 0xffff:
+		return fmt.Sprintf(`\U%08x`, r)
 	default:
 		return fmt.Sprintf(`\u%04x`, r)
 	}

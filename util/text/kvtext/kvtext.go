@@ -34,7 +34,7 @@ func IsBare(s string) bool {
 func IsBareTail(s string) bool {
 	all := ClassesOf(s)
 	return all&EndsBare == 0 &&
-		(all&NotPlainASCII == 0 || IsSafe(s) && !strings.ContainsFunc(s, isUnicodeSpace))
+		(all&NotPlainASCII == 0 || (Escape(s) == s && !strings.ContainsFunc(s, isUnicodeSpace)))
 }
 
 // Quoted returns s in double quotes, escaping only what is needed to parse it and to print it

@@ -4,11 +4,11 @@ import "strings"
 
 // A line that is being entered keeps its pasted tabs, because they may be a part of a string.
 
-// EscapeExceptTabs is Escape for such a line.
+// EscapeExceptTabs is EscapeUnsafe for such a line.
 func EscapeExceptTabs(line string) string {
 	parts := strings.Split(line, "\t")
 	for i, part := range parts {
-		parts[i] = Escape(part)
+		parts[i] = EscapeUnsafe(part)
 	}
 	return strings.Join(parts, "\t")
 }
