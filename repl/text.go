@@ -218,7 +218,7 @@ func (t *Text) appendError(dst []byte, r *session.Result) []byte {
 	dst = t.appendLine(dst, label{red, e.Code}, lang.Escape(message), t.notesFor(r))
 	// After a colon, the advice is a command to paste, which a line break would split.
 	if isCommand := strings.HasSuffix(message, ":"); isCommand {
-		dst = append(append(dst, lang.Escape(advice)...), '\n')
+		dst = t.appendBlock(dst, advice)
 	} else if advice != "" {
 		dst = t.appendDetail(dst, lang.Escape(advice))
 	}
