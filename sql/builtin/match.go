@@ -30,26 +30,9 @@ func (c *Context) spend(steps int) *sqlerr.Error {
 
 // findAll returns the submatch indexes of the first n matches in s, or of all if n is negative.
 // Unlike package regexp, it also finds an empty match directly after another.
-func (c *Context) findAll(re *matcher, s string, n int) ([][]int, *sqlerr.Error) {
-	if len(re.letters) == 0 {
-		return c.search(re, s, n)
-	}
-	copied, offsets := re.letters.apply(s)
-	all, err := c.search(re, copied, n)
-	for _, m := range all {
-		for i := range m {
-			if m[i] >= 0 {
-				m[i] = offsets[m[i]]
-			}
-		}
-	}
-	return all, err
-}
-
-// search is findAll for a text to which re.letters has been applied.
-func (c *Context) search(re *matcher, s string, n int) (all [][]int, err *sqlerr.Error) {
+func (c *Context) findAll(re *matcher, s string, n int) (all [][]int, err *sqlerr.Error) {
 	cost := len(re.String()) // the steps for one character
-	if strings.Contains(re.String(), "{") {
+	if strings.Count(re.String(), "{") > strings.Count(re.String(), emptyClass) {
 		cost *= 100 // a counted repetition is expanded
 	}
 	mayBeEmpty := func() bool { return re.MatchString("") || strings.Contains(re.String(), `\b`) }

@@ -1,187 +1,168 @@
 package builtin
 
 import (
-	"math/big"
+	"regexp/syntax"
 	"slices"
 	"strings"
+	"unicode"
+
+	"conclave/sql/sqlerr"
 )
 
-// PostgreSQL and package regexp both find the longest match, but can divide it differently among the groups.
-// PostgreSQL gives each part of the pattern, from the left, the longest text that lets the rest match. Package
-// regexp takes the first division that backtracking would try. So (Mr|Mrs)(.*) divides "Mrs" as "Mrs" and "" in
-// PostgreSQL, and as "Mr" and "s" in Go.
-//
-// The two agree if each part is ordered: backtracking tries its longer matches first, or with non-greedy
-// quantifiers its shorter ones. This file sorts alternatives to that end, and has sufficient conditions for it.
+// PostgreSQL gives each part of a pattern, from the left, the longest text that lets the rest match.
+// Package regexp takes the first division that backtracking would try: (Mr|Mrs)(.*) gives "Mr" and "s".
+// The two agree if each part is ordered, that is, if backtracking tries its longer matches first
+// (with non-greedy quantifiers, its shorter ones). This file has sufficient conditions for that.
+
+// checkOrder refuses a valid pattern whose span, or whose groups if they are used, could be wrong.
+func (t *translation) checkOrder(usesGroups bool) *sqlerr.Error {
+	if t.hasLazy && t.hasGreedy {
+		// PostgreSQL then chooses the whole match by the first of them, and the groups by other rules.
+		return unsupportedInRegexp("non-greedy quantifiers together with greedy ones or |").
+			Advise(`Use one kind: write "[^"]*" for ".*?".`)
+	}
+	if !t.hasLazy && !usesGroups {
+		return nil
+	}
+	// The parser would drop the parentheses of (?:...), by which PostgreSQL divides a match too.
+	tree, err := syntax.Parse(strings.ReplaceAll(t.out.String(), "(?:", "(?P<plain>"), syntax.Perl)
+	if err != nil {
+		return unsupportedInRegexp("so many nested parentheses")
+	}
+	whole := t.describe(tree)
+	if (t.hasLazy && whole.isUnordered) || (usesGroups && t.isAmbiguous) {
+		return unsupportedInRegexp("alternatives or repeated groups that can divide a text in several ways").
+			Advise(`Put the longer alternative first, as in (Mrs|Mr), and begin or end a repeated group ` +
+				`with a character of its own, as in \w+(,\w+)*.`)
+	}
+	return nil
+}
 
 // unbounded is the maximum of a length or a count that has none.
 const unbounded = 1 << 30
 
-// part is a translated part of a pattern.
+// part describes the matches of a part of a pattern. Its zero value describes the empty pattern.
 type part struct {
-	text           string
-	minLen, maxLen int // in characters
-	// chars has the characters that a match can contain, and first and last those with which it can begin and end.
-	// Each bit is an index into translation.alphabet.
-	chars, first, last *big.Int
-
-	isOrdered bool
-	// isChain means that it is a sequence of single characters, each with any quantifier. A chain is ordered:
-	// of two divisions of a text, the later of each pair of boundaries make a division too.
-	isChain bool
-	// isDelimited means that it begins or ends with a character that occurs nowhere else in a match.
-	isDelimited bool
-
-	hasGroups bool
-	// hasOptionalGroups means that a match can leave out one of its groups.
-	hasOptionalGroups bool
-	// hasAmbiguousGroups means that its groups can differ from PostgreSQL's, even if its own span does not.
-	hasAmbiguousGroups bool
+	minLen, maxLen int64
+	// These are the characters that can be anywhere in a match, first, last, and elsewhere than first
+	// or last. A bit is an index into the alphabet; the characters from the 64th on share a bit.
+	chars, first, last, afterFirst, beforeLast uint64
+	// isComposite is false for a sequence of single characters, each with any quantifier. That is
+	// ordered: of two divisions of a text, the later of each pair of boundaries make a division too.
+	isComposite, isUnordered     bool
+	hasGroups, hasOptionalGroups bool
 }
 
-func emptyPart(text string) part {
-	none := new(big.Int)
-	return part{text: text, chars: none, first: none, last: none, isOrdered: true, isChain: true}
+func (p part) hasFixedLen() bool { return p.minLen == p.maxLen && p.maxLen < unbounded }
+
+// hasOneBoundary reports whether a text can be divided between p and next in at most one way.
+func (p part) hasOneBoundary(next part) bool {
+	isSeparate := p.chars&next.first == 0 || p.last&next.chars == 0
+	return isSeparate || p.hasFixedLen() || next.hasFixedLen()
 }
 
-func characterPart(text string, set *big.Int) part {
-	return part{text: text, minLen: 1, maxLen: 1, chars: set, first: set, last: set, isOrdered: true, isChain: true}
-}
-
-func (p *part) hasFixedLen() bool { return p.minLen == p.maxLen && p.maxLen < unbounded }
-
-func unionOf(a, b *big.Int) *big.Int { return new(big.Int).Or(a, b) }
-func areDisjoint(a, b *big.Int) bool { return new(big.Int).And(a, b).Sign() == 0 }
-
-// addGroupsOf makes the groups of inner groups of p.
-func (p *part) addGroupsOf(inner part) {
-	p.hasGroups = p.hasGroups || inner.hasGroups
-	p.hasOptionalGroups = p.hasOptionalGroups || inner.hasOptionalGroups
-	p.hasAmbiguousGroups = p.hasAmbiguousGroups || inner.hasAmbiguousGroups
-}
-
-func parenthesize(inner part, captures bool) part {
-	opening := "(?:"
-	if captures {
-		opening = "("
+// or describes the choice of p or else q.
+func (p part) or(q part) part {
+	mayBothMatch := p.minLen == 0 || p.first&q.first != 0
+	return part{
+		minLen: min(p.minLen, q.minLen), maxLen: max(p.maxLen, q.maxLen),
+		chars: p.chars | q.chars, first: p.first | q.first, last: p.last | q.last,
+		afterFirst: p.afterFirst | q.afterFirst, beforeLast: p.beforeLast | q.beforeLast,
+		isComposite: true, isUnordered: p.isUnordered || q.isUnordered || (mayBothMatch && q.maxLen > p.minLen),
+		hasGroups: p.hasGroups || q.hasGroups, hasOptionalGroups: p.hasGroups || q.hasGroups,
 	}
-	inner.text = opening + inner.text + ")"
-	inner.hasGroups = inner.hasGroups || captures
-	return inner
 }
 
-// followedBy describes the sequence of p and next, except for its text and its groups.
-func (p part) followedBy(next part) part {
-	isChain := p.isChain && next.isChain
-	// After a shorter match of p, next cannot reach beyond a longer one.
-	isSeparate := areDisjoint(p.chars, next.first) || areDisjoint(p.last, next.chars)
-	hasOneBoundary := p.hasFixedLen() || next.hasFixedLen() || isSeparate
-	p.isOrdered = isChain || (p.isOrdered && next.isOrdered && hasOneBoundary)
-	p.isChain = isChain
-	if p.minLen == 0 {
-		p.first = unionOf(p.first, next.first)
+// then describes the sequence of p and q.
+func (p part) then(q part) part {
+	both := p.or(q)
+	both.minLen, both.maxLen = min(p.minLen+q.minLen, unbounded), min(p.maxLen+q.maxLen, unbounded)
+	if p.minLen > 0 {
+		both.first = p.first
 	}
-	if next.minLen == 0 {
-		p.last = unionOf(p.last, next.last)
-	} else {
-		p.last = next.last
+	if q.minLen > 0 {
+		both.last = q.last
 	}
-	p.chars = unionOf(p.chars, next.chars)
-	p.minLen = addLengths(p.minLen, next.minLen)
-	p.maxLen = addLengths(p.maxLen, next.maxLen)
+	if p.maxLen > 0 && q.maxLen > 0 {
+		both.afterFirst |= q.chars
+		both.beforeLast |= p.chars
+	}
+	both.isComposite = p.isComposite || q.isComposite
+	both.isUnordered = p.isUnordered || q.isUnordered || (both.isComposite && !p.hasOneBoundary(q))
+	both.hasOptionalGroups = p.hasOptionalGroups || q.hasOptionalGroups
+	return both
+}
+
+// describe describes a tree, and sets t.isAmbiguous if its groups could differ from PostgreSQL's.
+func (t *translation) describe(re *syntax.Regexp) (p part) {
+	switch re.Op {
+	case syntax.OpLiteral:
+		for _, r := range re.Rune {
+			p = p.then(t.describeSet(syntax.Inst{Rune: []rune{r}, Arg: uint32(re.Flags)}))
+		}
+	case syntax.OpCharClass:
+		p = t.describeSet(syntax.Inst{Rune: re.Rune})
+	case syntax.OpAnyChar, syntax.OpAnyCharNotNL:
+		p = t.describeSet(syntax.Inst{Rune: []rune{0, unicode.MaxRune}})
+	case syntax.OpCapture:
+		p = t.describe(re.Sub[0])
+		p.hasGroups = p.hasGroups || re.Name == ""
+	case syntax.OpAlternate:
+		p = t.describe(re.Sub[0])
+		for _, sub := range re.Sub[1:] {
+			p = p.or(t.describe(sub))
+		}
+	case syntax.OpConcat:
+		var run, rest part // PostgreSQL treats a run of pieces without groups as one part
+		for _, sub := range slices.Backward(re.Sub) {
+			piece := t.describe(sub)
+			if piece.hasGroups || run.hasGroups {
+				run, rest = part{}, run.then(rest)
+			}
+			run = piece.then(run)
+			t.isAmbiguous = t.isAmbiguous || (run.isUnordered && !run.hasOneBoundary(rest))
+		}
+		p = run.then(rest)
+	case syntax.OpQuest:
+		p = t.describeRepeat(re.Sub[0], 0, 1)
+	case syntax.OpStar:
+		p = t.describeRepeat(re.Sub[0], 0, -1)
+	case syntax.OpPlus:
+		p = t.describeRepeat(re.Sub[0], 1, -1)
+	case syntax.OpRepeat:
+		p = t.describeRepeat(re.Sub[0], int64(re.Min), int64(re.Max))
+	}
 	return p
 }
 
-func addLengths(a, b int) int   { return int(min(int64(a)+int64(b), unbounded)) }
-func scaleLength(a, by int) int { return int(min(int64(a)*int64(by), unbounded)) }
-
-func concatenate(pieces []part) part {
-	if len(pieces) == 1 {
-		return pieces[0]
-	}
-	var text strings.Builder
-	whole := emptyPart("")
-	// PostgreSQL treats adjacent pieces without groups as one part, which is run.
-	run := emptyPart("")
-	for i, piece := range pieces {
-		text.WriteString(piece.text)
-		whole = whole.followedBy(piece)
-		whole.addGroupsOf(piece)
-		if !piece.hasGroups {
-			run = run.followedBy(piece)
-			continue
+func (t *translation) describeSet(set syntax.Inst) part {
+	var chars uint64
+	for i, r := range t.alphabet {
+		if set.MatchRune(r) {
+			chars |= 1 << min(i, 63)
 		}
-		// The end of the whole decides where a piece ends, if the rest has a fixed length.
-		isVariable := func(p part) bool { return !p.hasFixedLen() }
-		if !run.isOrdered || (!piece.isOrdered && slices.ContainsFunc(pieces[i+1:], isVariable)) {
-			whole.hasAmbiguousGroups = true
-		}
-		run = emptyPart("")
 	}
-	whole.text = text.String()
-	whole.isDelimited = len(pieces) > 1 &&
-		(isDelimiter(pieces[0], pieces[1:]) || isDelimiter(pieces[len(pieces)-1], pieces[:len(pieces)-1]))
-	return whole
+	return part{minLen: 1, maxLen: 1, chars: chars, first: chars, last: chars}
 }
 
-// isDelimiter reports whether p is one character that none of the others can contain.
-func isDelimiter(p part, others []part) bool {
-	overlaps := func(other part) bool { return !areDisjoint(p.chars, other.chars) }
-	return p.minLen == 1 && p.maxLen == 1 && !slices.ContainsFunc(others, overlaps)
-}
-
-func alternate(branches []part) part {
-	if len(branches) == 1 {
-		return branches[0]
+// describeRepeat describes from least to most repetitions; most is -1 if there is no limit.
+func (t *translation) describeRepeat(re *syntax.Regexp, least, most int64) part {
+	atom := t.describe(re)
+	if most < 0 {
+		most = unbounded
 	}
-	whole := emptyPart("")
-	whole.minLen = unbounded
-	whole.isChain = false
-	for _, branch := range branches {
-		whole.addGroupsOf(branch)
-	}
-	whole.hasOptionalGroups = whole.hasGroups
-	if !whole.hasGroups { // groups are numbered by their position
-		slices.SortStableFunc(branches, func(a, b part) int { return b.minLen - a.minLen })
-	}
-	var texts []string
-	for i, branch := range branches {
-		isLongerRival := func(earlier part) bool {
-			mayBothMatch := earlier.minLen == 0 || !areDisjoint(earlier.first, branch.first)
-			return branch.maxLen > earlier.minLen && mayBothMatch
-		}
-		mayBeLonger := branch.maxLen > whole.minLen && slices.ContainsFunc(branches[:i], isLongerRival)
-		whole.isOrdered = whole.isOrdered && branch.isOrdered && !mayBeLonger
-		whole.minLen = min(whole.minLen, branch.minLen)
-		whole.maxLen = max(whole.maxLen, branch.maxLen)
-		whole.chars = unionOf(whole.chars, branch.chars)
-		whole.first = unionOf(whole.first, branch.first)
-		whole.last = unionOf(whole.last, branch.last)
-		texts = append(texts, branch.text)
-	}
-	whole.text = strings.Join(texts, "|")
-	return whole
-}
-
-// repeat describes from least to most repetitions of atom, except for their text.
-func repeat(atom part, least, most int) part {
-	if least == 1 && most == 1 {
-		return atom
-	}
-	// Nothing but the text itself decides where a repetition ends.
-	hasClearRepetitions := atom.minLen > 0 && (most <= 1 || atom.hasFixedLen() || atom.isDelimited)
+	isDelimited := atom.first&atom.afterFirst == 0 || atom.last&atom.beforeLast == 0
+	hasOneDivision := atom.minLen > 0 && (most <= 1 || atom.hasFixedLen() || isDelimited)
 	// Package regexp keeps a group of an earlier repetition if the last one leaves it out.
 	mayKeepOldGroup := most > 1 && atom.hasOptionalGroups
-	whole := atom
-	whole.minLen = scaleLength(atom.minLen, least)
-	whole.maxLen = scaleLength(atom.maxLen, most)
-	whole.isChain = atom.isChain && atom.minLen == 1 && atom.maxLen == 1
-	whole.isDelimited = false
-	// Without a group, it does not matter that (?:\s*,?)? can match an empty string in two ways.
-	whole.isOrdered = atom.isOrdered && (hasClearRepetitions || (most <= 1 && !atom.hasGroups))
-	if atom.hasGroups {
-		whole.hasOptionalGroups = atom.hasOptionalGroups || least == 0
-		whole.hasAmbiguousGroups = atom.hasAmbiguousGroups || !hasClearRepetitions || mayKeepOldGroup
+	t.isAmbiguous = t.isAmbiguous || (atom.hasGroups && !hasOneDivision) || mayKeepOldGroup
+	p := atom
+	if most > 1 {
+		p = atom.then(atom)
 	}
-	return whole
+	p.minLen, p.maxLen = min(atom.minLen*least, unbounded), min(atom.maxLen*most, unbounded)
+	p.isComposite = atom.isComposite || atom.minLen != 1 || atom.maxLen != 1
+	p.isUnordered = atom.isUnordered || (most > 1 && !hasOneDivision)
+	p.hasOptionalGroups = atom.hasOptionalGroups || (atom.hasGroups && least == 0)
+	return p
 }
