@@ -72,6 +72,8 @@ type Context struct {
 	Isolation                string // the transaction's level, as PostgreSQL names it
 	Poller                   Poller // may be nil
 	work                     int    // the steps since the latest poll
+	// lastMatcher is the latest regular expression, which the next row is likely to need again.
+	lastMatcher *matcher
 }
 
 // random returns the next random number. The generator is SplitMix64 (Steele, Lea and Flood 2014).

@@ -12,7 +12,7 @@ import (
 func TestFindAllInLongText(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, pattern := range []string{`a*`, `^a`, `b$`, `(a|ab)(é)?`, ``, `x`, `a|^`, `.`, `(?i)A+ `} {
-		re, _ := compile(pattern, "", "abé ", needsSpan)
+		re, _ := new(Context).compile(pattern, "", "abé ", needsSpan)
 		var text strings.Builder
 		for range 300 {
 			text.WriteRune([]rune("aabé ")[random.IntN(5)])

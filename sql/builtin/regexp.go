@@ -26,7 +26,7 @@ const (
 
 // compile compiles a regular expression for a search in one text, with PostgreSQL's defaults: a dot
 // matches a newline, and the longest match wins unless the quantifiers are non-greedy.
-func compile(pattern, flags, text string, needs need) (*matcher, *sqlerr.Error) {
+func (c *Context) compile(pattern, flags, text string, needs need) (*matcher, *sqlerr.Error) {
 	const maxPattern, maxWork = 128 << 10, 1 << 24 // compiling cannot be interrupted
 	alphabet := alphabetOf(text)
 	if len(pattern) > maxPattern || len(pattern)*len(alphabet) > maxWork {
@@ -52,9 +52,16 @@ func compile(pattern, flags, text string, needs need) (*matcher, *sqlerr.Error) 
 	if t.err != nil {
 		return nil, t.err
 	}
-	re, err := newMatcher(t.out.String(), !t.hasLazy)
-	if err != nil || needs == needsExistence {
-		return re, err
+	re := c.lastMatcher
+	if re == nil || re.String() != t.out.String() {
+		var err *sqlerr.Error
+		if re, err = newMatcher(t.out.String(), !t.hasLazy); err != nil {
+			return nil, err
+		}
+		c.lastMatcher = re
+	}
+	if needs == needsExistence {
+		return re, nil
 	}
 	return re, t.checkOrder(needs == needsGroups && re.NumSubexp() > 0)
 }
@@ -132,6 +139,8 @@ func (t *translation) next() {
 		t.err = invalidRegexp("a range must be between two characters")
 	case t.inBrackets:
 		t.out.WriteString(t.members())
+	case !t.ignoresCase && !strings.ContainsRune(`\[](){}|?*+^$:`, rune(c)):
+		t.replace(1, t.rest[:1])
 	case t.startsWith("[[:<:]]", "[[:>:]]", `\m`, `\M`):
 		t.err = unsupportedInRegexp(`\m, \M, [[:<:]] and [[:>:]]`).Advise(`Write \y.`)
 	case c == '[':

@@ -1,6 +1,7 @@
 package builtin
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -47,17 +48,22 @@ func isNonASCIIWordChar(r rune) bool { return r >= utf8.RuneSelf && isWordChar(r
 // alphabetOf returns the distinct characters of a text, in order.
 func alphabetOf(text string) []rune {
 	var isSeen [utf8.RuneSelf]bool
-	all := make([]rune, 0, min(len(text), len(isSeen)))
+	var others []rune
 	for _, r := range text {
-		if r >= utf8.RuneSelf {
-			all = append(all, r)
-		} else if !isSeen[r] {
+		if r < utf8.RuneSelf {
 			isSeen[r] = true
-			all = append(all, r)
+		} else {
+			others = append(others, r)
 		}
 	}
-	slices.Sort(all)
-	return slices.Compact(all)
+	all := make([]rune, 0, min(len(text), len(isSeen)))
+	for r := range isSeen {
+		if isSeen[r] {
+			all = append(all, rune(r))
+		}
+	}
+	slices.Sort(others)
+	return append(all, slices.Compact(others)...)
 }
 
 // emptyClass matches no character.
@@ -72,9 +78,6 @@ func (t *translation) list(isMember func(rune) bool) string {
 			b = append(b, quoteRune(r)...)
 		}
 	}
-	if b == nil {
-		return emptyClass
-	}
 	return string(b)
 }
 
@@ -85,6 +88,18 @@ func quoteRune(r rune) string {
 	return string(r)
 }
 
+// class writes a class or its complement. Package regexp's own is right for ASCII, and lets the
+// rows of a statement share a matcher.
+func (t *translation) class(name string, isComplement bool) string {
+	if !isComplement {
+		return "[:" + name + ":]" + t.list(func(r rune) bool { return r >= utf8.RuneSelf && classes[name](r) })
+	}
+	if len(t.alphabet) == 0 || slices.Max(t.alphabet) < utf8.RuneSelf {
+		return "[:^" + name + ":]"
+	}
+	return cmp.Or(t.list(func(r rune) bool { return !classes[name](r) }), emptyClass)
+}
+
 var classEscapes = map[rune]string{'d': "digit", 's': "space", 'w': "word"}
 
 // members reads a class, a range or a character, and translates it for use between brackets.
@@ -92,8 +107,7 @@ func (t *translation) members() string {
 	if t.startsWith(`\d`, `\s`, `\w`, `\D`, `\S`, `\W`) {
 		letter := rune(t.rest[1])
 		t.rest = t.rest[2:]
-		class := classes[classEscapes[unicode.ToLower(letter)]]
-		return t.list(func(r rune) bool { return class(r) != unicode.IsUpper(letter) })
+		return t.class(classEscapes[unicode.ToLower(letter)], unicode.IsUpper(letter))
 	}
 	if t.inBrackets && t.startsWith("[:") {
 		name, rest, isClosed := strings.Cut(t.rest[2:], ":]")
@@ -102,7 +116,7 @@ func (t *translation) members() string {
 		}
 		if isClosed && classes[name] != nil {
 			t.rest = rest
-			return t.list(classes[name])
+			return t.class(name, false)
 		}
 	}
 	low := t.character()

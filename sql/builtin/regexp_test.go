@@ -68,3 +68,14 @@ func TestRegexpReplace(t *testing.T) {
 		}
 	}
 }
+
+// Rows share a matcher only if their classes have the same characters.
+func TestRegexpOnSeveralRows(t *testing.T) {
+	c := new(Context)
+	for _, row := range [][2]string{{"Jo!", "Jo"}, {"José!", "José"}, {"Zoë?", "Zoë"}, {"Al?", "Al"}} {
+		got, err := regexpReplace(c, []value{types.OfText(row[0]), types.OfText(`[^\w]`), types.OfText("")})
+		if err != nil || got.S != row[1] {
+			t.Errorf("%q: got %q, %v, want %q", row[0], got.S, err, row[1])
+		}
+	}
+}

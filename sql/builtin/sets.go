@@ -52,7 +52,7 @@ func (r registry) defineSets() {
 		}).CalledOnNull = true
 	r.def("regexp_split_to_array regexp_split_to_table", "text text [text] > _text",
 		func(c *Context, a []value) (value, *sqlerr.Error) {
-			re, err := compile(a[1].S, optional(a, 2, ""), a[0].S, needsSpan)
+			re, err := c.compile(a[1].S, optional(a, 2, ""), a[0].S, needsSpan)
 			if err != nil {
 				return value{}, err
 			}

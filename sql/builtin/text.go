@@ -184,7 +184,7 @@ func (r registry) definePatterns() {
 func (r registry) defineRegexps() {
 	for _, op := range []string{"~", "~*", "!~", "!~*"} {
 		match := func(c *Context, a []value) (value, *sqlerr.Error) {
-			re, err := compile(a[1].S, strings.Repeat("i", strings.Count(op, "*")), a[0].S, needsExistence)
+			re, err := c.compile(a[1].S, strings.Repeat("i", strings.Count(op, "*")), a[0].S, needsExistence)
 			if err != nil {
 				return value{}, err
 			}
@@ -211,7 +211,7 @@ func (r registry) defineRegexps() {
 // regexpMatch returns the groups of the first match of a[1] in a[0], or the whole match if the
 // pattern has none. It returns nil if there is no match.
 func regexpMatch(c *Context, a []value) (groups []value, err *sqlerr.Error) {
-	re, err := compile(a[1].S, optional(a, 2, ""), a[0].S, needsGroups)
+	re, err := c.compile(a[1].S, optional(a, 2, ""), a[0].S, needsGroups)
 	if err != nil {
 		return nil, err
 	}
@@ -477,7 +477,7 @@ func regexpReplace(c *Context, a []value) (value, *sqlerr.Error) {
 	if groupReference().MatchString(a[2].S) {
 		needs = needsGroups
 	}
-	re, err := compile(a[1].S, strings.ReplaceAll(flags, "g", ""), s, needs)
+	re, err := c.compile(a[1].S, strings.ReplaceAll(flags, "g", ""), s, needs)
 	if err != nil {
 		return value{}, err
 	}
