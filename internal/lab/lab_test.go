@@ -14,6 +14,7 @@ import (
 	"conclave/repl"
 	"conclave/repl/command"
 	"conclave/util/testutil/testsize"
+	"conclave/util/text/shellword"
 )
 
 func TestMain(m *testing.M) {
@@ -192,7 +193,7 @@ func TestStartOverwritesNothing(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "my lab")
 	path := filepath.Join(dir, "mine.py")
-	if code, out := conclave(t, "2pc", "--start", "python", dir); code != 0 || !strings.Contains(out, `"`+path+`"`) {
+	if code, out := conclave(t, "2pc", "--start", "python", dir); code != 0 || !strings.Contains(out, " "+shellword.Quote(filepath.ToSlash(path))) {
 		t.Fatalf("exit code %d, and\n%s", code, out)
 	}
 	if err := os.WriteFile(path, []byte("mine"), 0o666); err != nil {
