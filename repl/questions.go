@@ -3,14 +3,13 @@ package repl
 import (
 	"errors"
 	"path/filepath"
-	"slices"
 
 	"conclave/repl/course/lesson"
 	"conclave/repl/course/quiz"
-	"conclave/repl/course/syllabus"
 	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/lang/input"
+	"conclave/repl/result"
 	"conclave/repl/session"
 	"conclave/repl/terminal"
 	"conclave/util/text/kvtext"
@@ -48,8 +47,7 @@ func (r *runner) withProgress(res *session.Result) *session.Result {
 		return res
 	}
 	marked := *res
-	marked.Text = quiz.OpenProgress(r.opts.LookupEnv).List(lesson.Course(r.opts.Lessons), st.Name)
-	marked.Alternatives = append(slices.Clip(marked.Alternatives), syllabus.FinishedMark)
+	result.SetPieces(&marked, quiz.OpenProgress(r.opts.LookupEnv).List(lesson.Course(r.opts.Lessons), st.Name)...)
 	return &marked
 }
 

@@ -53,7 +53,7 @@ type label struct {
 // Append appends the lines for r to dst.
 func (t *Text) Append(dst []byte, r *session.Result) []byte {
 	if t.IsLinear {
-		r = withoutPictures(r)
+		r = inWords(r)
 	}
 	if t.IsASCII {
 		r = withASCIISymbols(r)

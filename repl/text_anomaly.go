@@ -61,8 +61,9 @@ func (t *Text) appendAnomalies(dst []byte, r *session.Result) []byte {
 	for i, a := range anomaly.CausesFirst(r.Anomalies, func(a result.Anomaly) string { return a.Name }) {
 		if t.IsLinear {
 			a.Cycle = slices.Clone(a.Cycle)
-			for k, edge := range a.Cycle {
-				a.Cycle[k] = edgeAsWords(edge) + ":"
+			copy(a.Cycle, a.LinearCycle)
+			for k := range a.Cycle {
+				a.Cycle[k] += ":"
 			}
 		}
 		width := max(t.width()-sentenceColumn, 20)

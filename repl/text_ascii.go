@@ -1,16 +1,25 @@
 package repl
 
 import (
-	"strings"
+	"slices"
 
 	"conclave/repl/lang"
+	"conclave/repl/result"
 	"conclave/repl/session"
 	"conclave/util/text/ascii"
+	"conclave/util/text/linear"
 )
 
 // withASCIISymbols returns r with ASCII characters in its pictures, and in those texts that have no stored value.
 func withASCIISymbols(r *session.Result) *session.Result {
 	replaced := *r
+	pieces := slices.Clone(result.PiecesOf(r))
+	for i, piece := range pieces {
+		if piece.Kind == linear.KindPicture {
+			pieces[i].Text = ascii.Replace(piece.Text)
+		}
+	}
+	result.SetPieces(&replaced, pieces...)
 	switch st := r.Stmt.(type) {
 	case lang.Say:
 		// PLAY reports an assignment of a value as a SAY.
@@ -20,9 +29,6 @@ func withASCIISymbols(r *session.Result) *session.Result {
 		}
 	case lang.HelpOn, lang.Lesson, lang.Schedule:
 		replaced.Text = ascii.Replace(r.Text)
-	}
-	for _, picture := range r.Alternatives {
-		replaced.Text = strings.ReplaceAll(replaced.Text, picture.Drawing, ascii.Replace(picture.Drawing))
 	}
 	return &replaced
 }

@@ -12,30 +12,30 @@ import (
 
 // This file has the forms that Text uses in linear mode, which is for screen readers.
 
-// withoutPictures returns r with words in place of the pictures in its text.
-func withoutPictures(r *session.Result) *session.Result {
-	if r.Alternatives == nil {
-		return r
-	}
+// inWords returns r with sentences in place of the pictures and tables in its text.
+func inWords(r *session.Result) *session.Result {
 	worded := *r
-	worded.Text = linear.Apply(r.Text, r.Alternatives)
+	result.SetPieces(&worded, linear.Text(result.PiecesOf(r).Words()))
 	return &worded
 }
 
-// appendRowsAsSentences appends a line for each row, in which each cell follows the name of its column:
-// "node n1; key bob." Empty cells are omitted. The line is not wrapped, so a screen reader speaks it in one piece.
+// appendRowsAsSentences appends a line for each row. The line is not wrapped, so a screen reader speaks it in one
+// piece.
 func appendRowsAsSentences(dst []byte, tab *result.Table) []byte {
+	var names []string
+	for _, column := range tab.Columns {
+		names = append(names, column.Name)
+	}
 	for _, row := range tab.Rows {
-		var parts []string
+		cells := make([]string, len(row))
 		for c := range row {
 			text, column := result.CellText(tab, row, c), tab.Columns[c]
 			// A screen reader may skip a dash, and the next cell would then seem to be this column's.
-			isPlaceholder := text == "-" && !column.Data && !column.SQL
-			if text != "" && !isPlaceholder {
-				parts = append(parts, strings.TrimSpace(column.Name+" "+text))
+			if isPlaceholder := text == "-" && !column.Data && !column.SQL; !isPlaceholder {
+				cells[c] = text
 			}
 		}
-		dst = append(append(dst, strings.Join(parts, "; ")...), ".\n"...)
+		dst = append(append(dst, linear.Row(names, cells)...), '\n')
 	}
 	return dst
 }
@@ -46,16 +46,6 @@ func appendPairsAsSentences(dst []byte, pairs []result.Pair) []byte {
 		dst = append(dst, "key "+quoteData(p.Key)+"; value "+quoteData(p.Value)+".\n"...)
 	}
 	return dst
-}
-
-// edgeAsWords words an edge of an anomaly, which has the form "T3 -rw y-> T4": "T3 to T4, rw y".
-func edgeAsWords(edge string) string {
-	from, rest, _ := strings.Cut(edge, " -")
-	end := strings.LastIndex(rest, "-> ")
-	if end < 0 {
-		return edge
-	}
-	return from + " to " + rest[end+len("-> "):] + ", " + rest[:end]
 }
 
 // captionCell is a part of a caption that two or more spaces set apart.

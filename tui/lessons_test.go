@@ -250,7 +250,7 @@ func TestLessonTakesAnswers(t *testing.T) {
 	s.press("enter").pressUntil("space", "( ) 1  ( ) 5")
 	s.press("down", "down").shows("(•) 5").press("enter").shows("✗ wrong  the answer is: 1")
 	isFinished := func() bool {
-		list := progress.List(lesson.Course(s.m.world.Lessons), "")
+		list := progress.List(lesson.Course(s.m.world.Lessons), "").Text()
 		return strings.Contains(list, "✓")
 	}
 	if isFinished() {

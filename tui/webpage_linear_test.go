@@ -2,10 +2,12 @@ package tui
 
 import (
 	"io/fs"
+	"slices"
 	"strings"
 	"testing"
 
 	"conclave/repl/course/webpage"
+	"conclave/repl/result"
 	"conclave/scripts"
 	"conclave/util/testutil/testsize"
 )
@@ -51,5 +53,59 @@ func TestPageAnnouncesTheFailuresOfAPaste(t *testing.T) {
 	p.paste("PUT a x\nINCR a\nPUT b 1\n")
 	if got := p.announcement(); !strings.Contains(got, "1 statement of the paste failed") {
 		t.Errorf("the paste announces:\n%s\n%s", got, p.screen())
+	}
+}
+
+// cellsOf returns the cells of a result's table that say something.
+func cellsOf(r *result.Result) (cells []string) {
+	for _, pair := range r.Pairs {
+		cells = append(cells, pair.Key, pair.Value)
+	}
+	if r.Rows == nil {
+		return cells
+	}
+	for _, row := range r.Rows.Rows {
+		for c := range row {
+			if text := result.CellText(r.Rows, row, c); text != "-" {
+				cells = append(cells, strings.TrimSpace(text))
+			}
+		}
+	}
+	return cells
+}
+
+func TestPageAnnouncesEachCellInEachLesson(t *testing.T) {
+	files, _ := fs.Glob(scripts.Lessons, "*.kv")
+	numCells := 0
+	for _, file := range files {
+		p := newPageHarness(t, strings.TrimSuffix(file, ".kv"), webpage.Page{})
+		for p.m.driver.Next() {
+			p.m.refreshScene()
+			step := &p.m.scene.Step
+			for _, table := range step.Tables {
+				got, cells := p.announcement(), cellsOf(table)
+				numCells += len(cells)
+				isMissing := func(cell string) bool { return !strings.Contains(got, cell) }
+				if i := slices.IndexFunc(cells, isMissing); i >= 0 {
+					t.Errorf("step %d of %s lacks %q of %s:\n%s", step.Number, file, cells[i], table.Statement, got)
+				}
+			}
+		}
+	}
+	if numCells == 0 {
+		t.Error("no lesson shows a table")
+	}
+}
+
+func TestPageAnnouncesTheTablesOfHelp(t *testing.T) {
+	for topic, want := range map[string]string{
+		"POINTS":   "crash point client.told; durable state COMMIT; client has COMMITTED.",
+		"SETTINGS": "setting latency; default ",
+	} {
+		p := newPageHarness(t, "", webpage.Page{})
+		p.enter("HELP " + topic)
+		if got := p.announcement(); !strings.Contains(got, want) {
+			t.Errorf("HELP %s announces:\n%s\nwant %q", topic, got, want)
+		}
 	}
 }

@@ -16,7 +16,6 @@ import (
 	"conclave/tui/internal/drive"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
-	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -151,11 +150,11 @@ func describeResults(s *scene.Scene, note string) (list []string) {
 	}
 	for _, r := range facts.PictureResults {
 		if !slices.Contains(s.Step.Tables, r) {
-			list = append(list, describeText(r)...)
+			list = append(list, describeOutput(r))
 		}
 	}
 	for _, r := range s.Step.Tables {
-		list = append(list, describeTable(r)...)
+		list = append(list, describeOutput(r))
 	}
 	for _, client := range s.Sessions {
 		if slices.Contains(s.Step.Waiting, client.Name) {
@@ -164,7 +163,7 @@ func describeResults(s *scene.Scene, note string) (list []string) {
 		}
 	}
 	for _, alarm := range s.Alarms {
-		list = append(list, sentence(linear.Apply(alarm.Words, facts.AlarmPictures)))
+		list = append(list, sentence(cmp.Or(alarm.LinearWords, alarm.Words)))
 	}
 	// The failures of a paste are among the warnings.
 	for _, warning := range facts.Warnings {
@@ -179,34 +178,18 @@ func describeResults(s *scene.Scene, note string) (list []string) {
 	return list
 }
 
-// describedWidth is the width of a line of text, and of a value, in the description of a result.
-const describedWidth = 200
-
-// describeTable returns the first rows of a result with the names of their columns, or else its
-// text.
-func describeTable(r *result.Result) (list []string) {
-	const maxRows = 20
-	if r.Rows == nil || r.Alternatives != nil {
-		return describeText(r)
-	}
-	for i := range min(len(r.Rows.Rows), maxRows) {
-		row := &result.Result{Stmt: r.Stmt, Status: r.Status, Rows: &result.Table{
-			Columns: r.Rows.Columns, Rows: r.Rows.Rows[i : i+1],
-		}}
-		cells := phrase.Cut(screen.LinearLines(row, describedWidth)[0], describedWidth*len(r.Rows.Columns))
-		list = append(list, fmt.Sprintf("Row %d of %d: %s", i+1, len(r.Rows.Rows), cells))
-	}
-	return list
-}
-
-// describeText returns the output of a result as linear text, in which a picture is sentences.
-func describeText(r *result.Result) []string {
-	const maxLines = 200
-	lines := screen.LinearLines(r, describedWidth)
+// describeOutput returns the output of a result as linear text, as the prompt prints it.
+func describeOutput(r *result.Result) string {
+	// Prose is wrapped to width. The row of a table is not, and is cut only if it has a very long value.
+	const width, maxRowWidth, maxLines = 200, 2000, 200
+	lines := screen.LinearLines(r, width)
 	if numOmitted := len(lines) - maxLines; numOmitted > 0 {
 		lines = append(lines[:maxLines], "Not read: "+phrase.Count(numOmitted, "more line")+".")
 	}
-	return []string{strings.Join(lines, "\n")}
+	for i, line := range lines {
+		lines[i] = phrase.Cut(line, maxRowWidth)
+	}
+	return strings.Join(lines, "\n")
 }
 
 // describeNodes returns a paragraph for each node.

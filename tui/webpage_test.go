@@ -390,9 +390,9 @@ func TestSentencesAboutALongTable(t *testing.T) {
 		line += fmt.Sprint(" a", 10+i, " ", i)
 	}
 	s := newHarness(t, "", 80, 24).paste(line + "; VERSIONS\n")
-	rows := describeTable(s.last)
-	if last := rows[len(rows)-1]; !strings.HasPrefix(last, "Row 20 of 21: ") ||
-		!strings.Contains(last, "key a29") || strings.Contains(last, "a28") {
+	rows := strings.Split(describeOutput(s.last), "\n")
+	if last := rows[len(rows)-1]; len(rows) != 21 ||
+		!strings.Contains(last, "key a30") || strings.Contains(last, "a29") {
 		t.Errorf("the last sentence is %q", last)
 	}
 	if nodes := DescribeNodes(s.m.world.Sessions); len(nodes) != 3 ||

@@ -13,6 +13,7 @@ import (
 	"conclave/explain/why"
 	"conclave/util/text/keyfit"
 	"conclave/util/text/kvtext"
+	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -29,7 +30,7 @@ type Chart struct {
 	IsDownAtStart map[string]bool
 	Events        []Event // by Seq
 	Doubts        []Doubt
-	Notes         []string // sentences that say what the events leave out
+	Notes         linear.Pieces // sentences that say what the events leave out, and time axes
 
 	// decisionLSNs has, by node, the LSN of the record whose durability is the commit point, if there is one.
 	decisionLSNs map[string]uint64
@@ -226,5 +227,5 @@ func (c *Chart) addOmitted(n int, one string, many ...string) {
 }
 
 func (c *Chart) addNote(format string, args ...any) {
-	c.Notes = append(c.Notes, fmt.Sprintf(format, args...))
+	c.Notes = append(c.Notes, linear.Text(fmt.Sprintf(format, args...)))
 }

@@ -7,6 +7,7 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
 	"conclave/explain/why"
+	"conclave/util/text/linear"
 )
 
 // collector turns the trace events of one transaction into the events of its chart. It takes their
@@ -22,7 +23,7 @@ type collector struct {
 	writes      map[uint64]*Event            // the marks of the log records, by the sequence numbers of their appends
 	syncMarks   map[uint64]uint64            // by the sequence number of a sync, the Seq of the mark that shows it
 	lastArrival map[string]uint64            // by node, the sequence number at which a message has last arrived
-	axes        []string                     // lines of text that draw the timestamps of uncertain reads and commit waits
+	axes        linear.Pieces                // lines of text that draw the timestamps of uncertain reads and commit waits
 	omitted     omitted
 
 	previous      *engine.TraceView // the trace event before the current one

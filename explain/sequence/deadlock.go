@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/util/text/linear"
 )
 
 // probeChain records how a deadlock was detected: the messages that carried the probe around the
@@ -59,10 +60,11 @@ func findProbeChain(trace []engine.TraceView, txn uint64) probeChain {
 // onDeadlock marks the detection of the cycle, at the victim's coordinator.
 func (col *collector) onDeadlock(v *engine.TraceView) {
 	victim := col.name(v.Txn)
-	cycle := strings.Join(cycleOf(v, col.name), PathArrow)
-	col.mark(v, Note, Failure,
-		"deadlock: "+cycle+", "+victim+" is the victim", "deadlock: "+victim+" is the victim",
+	cycle := cycleOf(v, col.name)
+	e := col.mark(v, Note, Failure,
+		"deadlock: "+strings.Join(cycle, PathArrow)+", "+victim+" is the victim", "deadlock: "+victim+" is the victim",
 		"deadlock: "+victim, "deadlock")
+	e.Words = "deadlock: " + linear.WaitChain(cycle) + ", " + victim + " is the victim"
 }
 
 // cycleOf returns the names of the transactions in a deadlock, each before the one that it waits for. The first is

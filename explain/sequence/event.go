@@ -19,6 +19,8 @@ type Event struct {
 	// coordinator (see package view). Status is the vote, outcome or state that a message reports.
 	Type, Status string
 	Labels       []string // alternatives, longest first; safe to print
+	// Words replaces the label in linear text. It is "" unless the label draws a wait-for cycle.
+	Words string
 	// From is the sender of a message, or the node of a mark. To is "" for a mark. Both are "" for a mark
 	// that spans all nodes.
 	From, To string

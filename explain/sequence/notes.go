@@ -11,6 +11,7 @@ import (
 	"conclave/explain/timeaxis"
 	"conclave/explain/txntrace"
 	"conclave/util/text/kvtext"
+	"conclave/util/text/linear"
 )
 
 // onNote adds any other trace event, such as a timestamp allocation or a heuristic decision.
@@ -104,6 +105,6 @@ func (col *collector) onClockEvent(v *engine.TraceView) {
 		col.mark(v, Note, Neutral, strings.TrimSpace(v.Event+" "+kvtext.Escape(v.Detail)), v.Event)
 	}
 	if axis := timeaxis.Of(v); axis != "" {
-		col.axes = append(col.axes[max(0, len(col.axes)+1-maxAxes):], axis)
+		col.axes = append(col.axes[max(0, len(col.axes)+1-maxAxes):], linear.Picture(axis, timeaxis.Sentences(v)))
 	}
 }

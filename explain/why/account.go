@@ -10,7 +10,6 @@ import (
 	"conclave/explain/txnname"
 	"conclave/explain/txntrace"
 	"conclave/util/text/keyfit"
-	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -35,9 +34,12 @@ type Account struct {
 	// IsTruncated is true if the trace does not reach back to the transaction's beginning.
 	IsTruncated bool
 	hasAnomaly  bool
-	// Alternatives has the words, for linear text, of the wait-for cycles that its sentences draw with arrows.
-	Alternatives []linear.Alternative
+	// inWords is the account for linear text. It is nil unless a sentence draws a wait-for cycle with arrows.
+	inWords *Account
 }
+
+// InWords returns the account for linear text, in which nothing is drawn. That is a itself if a draws nothing.
+func (a *Account) InWords() *Account { return cmp.Or(a.inWords, a) }
 
 // HasAnomaly reports whether an account names an anomaly that the transaction's isolation level has allowed.
 func (a *Account) HasAnomaly() bool { return a.hasAnomaly }
@@ -69,17 +71,35 @@ type writer struct {
 	read     string            // see Account.Read
 	keys     *keyfit.Set       // see quote
 	// isInSummary has the events that the first sentence describes. Their steps do not repeat the details.
-	isInSummary map[*txntrace.Event]bool
-	// alternatives becomes Account.Alternatives.
-	alternatives []linear.Alternative
+	isInSummary   map[*txntrace.Event]bool
+	isLinear      bool // it words a wait-for cycle, instead of drawing it
+	hasDrawnCycle bool
 }
 
 // From returns the account of a transaction that has been read.
 func From(t *txntrace.Txn, names txnname.Namer) *Account {
-	w := &writer{Txn: t, namer: names, fullName: names.Full(t.ID), isInSummary: map[*txntrace.Event]bool{}}
+	w := newWriter(t, names)
 	if !w.HasBegun {
 		return w.truncatedAccount()
 	}
+	a := w.accountWithoutSteps()
+	wordsForSteps := maxWords - countWords(a.Text())
+	a.Steps = w.steps(wordsForSteps)
+	if w.hasDrawnCycle {
+		w = newWriter(t, names)
+		w.isLinear = true
+		a.inWords = w.accountWithoutSteps()
+		a.inWords.Steps = w.steps(wordsForSteps)
+	}
+	return a
+}
+
+func newWriter(t *txntrace.Txn, names txnname.Namer) *writer {
+	return &writer{Txn: t, namer: names, fullName: names.Full(t.ID), isInSummary: map[*txntrace.Event]bool{}}
+}
+
+func (w *writer) accountWithoutSteps() *Account {
+	t := w.Txn
 	w.anomaly = t.Anomaly()
 	w.lineage = t.Lineage()
 	closing := cmp.Or(w.rule(), &rule{})
@@ -96,8 +116,6 @@ func From(t *txntrace.Txn, names txnname.Namer) *Account {
 		hasAnomaly:   w.anomaly != nil,
 	}
 	a.Read = w.read
-	a.Steps = w.steps(maxWords - countWords(a.Text()))
-	a.Alternatives = w.alternatives
 	return a
 }
 

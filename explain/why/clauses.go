@@ -340,9 +340,11 @@ func (w *writer) describeCycle(deadlock *txntrace.Event) string {
 	}
 	start := max(slices.Index(names, w.txnName()), 0)
 	names = slices.Concat(names[start:], names[:start+1])
-	cycle := linear.Alternative{Drawing: strings.Join(names, " → "), Words: "in which " + linear.WaitChain(names)}
-	w.alternatives = append(w.alternatives, cycle)
-	return cycle.Drawing
+	if w.isLinear {
+		return "in which " + linear.WaitChain(names)
+	}
+	w.hasDrawnCycle = true
+	return strings.Join(names, " → ")
 }
 
 // abortInMemoryClause returns the clause of a participant that aborts without a record, or nil for any

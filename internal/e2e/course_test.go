@@ -221,7 +221,7 @@ func TestLessonListFitsScreen(t *testing.T) {
 			t.Errorf("add %s to a course in repl/course/syllabus", lesson.Names(c.Lessons))
 		}
 	}
-	list := syllabus.List(all, "", lesson.Names(all))
+	list := syllabus.List(all, "", lesson.Names(all)).Text()
 	for _, l := range all {
 		if !regexp.MustCompile(fmt.Sprintf(`\b%d +%s\s`, l.Number, l.Name)).MatchString(list) {
 			t.Errorf("LESSON does not list %s", l.Name)

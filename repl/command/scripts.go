@@ -88,9 +88,9 @@ the same way.`,
 			if name := strings.Join(args, ""); syllabus.IsList(name) {
 				list := quiz.OpenProgress(o.LookupEnv).List(lesson.Course(o.Lessons), name)
 				if linear.IsRequested(o.LookupEnv) {
-					list = linear.Apply(list, []linear.Alternative{syllabus.FinishedMark})
+					return o.Print(list.Words())
 				}
-				return o.Print(ascii.ReplaceIfOn(o.LookupEnv, list))
+				return o.Print(ascii.ReplaceIfOn(o.LookupEnv, list.Text()))
 			}
 			l, err := lesson.Open(o.Lessons, args[0], session.ReadScript)
 			if err != nil {

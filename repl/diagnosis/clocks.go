@@ -8,7 +8,6 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/timeaxis"
 	"conclave/explain/txntrace"
-	"conclave/util/text/linear"
 )
 
 // This file writes the sentences of WHY for clocks, leader leases and Percolator.
@@ -47,10 +46,14 @@ func (e *explanation) addTimeAxes(txn uint64) {
 	}
 }
 
-// addAxis adds a time axis, with its words for linear text.
+// addAxis adds a time axis, or in linear text its words.
 func (e *explanation) addAxis(drawing, words string) {
-	e.addParagraph(drawing)
-	e.alternatives = append(e.alternatives, linear.Alternative{Drawing: drawing, Words: words})
+	e.hasPicture = true
+	if e.isLinear {
+		e.addParagraph(words)
+	} else {
+		e.addParagraph(drawing)
+	}
 }
 
 // explainExceededOffset names the two clocks that differ most, if they break the bound on which the timestamp source

@@ -140,8 +140,8 @@ type Explanation struct {
 	Steps   []string
 	Rule    string
 
-	// Alternatives holds the words for the pictures in Text.
-	Alternatives []linear.Alternative
+	// Pieces has Text with its words for linear text. It is nil if Text draws nothing.
+	Pieces linear.Pieces
 }
 
 // explanation accumulates the paragraphs of one WHY. Each of its methods queries the cluster itself,
@@ -155,8 +155,21 @@ type explanation struct {
 	models    map[uint64]*txntrace.Txn // caches modelOf
 	keys      *keyfit.Set              // see quoteKey
 
-	// alternatives has the words for the pictures that text may have.
-	alternatives []linear.Alternative
+	isLinear   bool // text gets words in place of time axes and wait-for cycles
+	hasPicture bool
+}
+
+// explain returns what write adds to a new explanation. If that has a picture, write runs again for linear text.
+func (w *World) explain(client string, write func(*explanation)) Explanation {
+	drawn := &explanation{World: w, client: client, models: map[uint64]*txntrace.Txn{}}
+	write(drawn)
+	result := drawn.result()
+	if drawn.hasPicture {
+		worded := &explanation{World: w, client: client, models: drawn.models, isLinear: true}
+		write(worded)
+		result.Pieces = linear.Pieces{linear.Picture(drawn.text, worded.text)}
+	}
+	return result
 }
 
 func (e *explanation) addf(format string, args ...any) {
@@ -173,7 +186,10 @@ func (e *explanation) addParagraph(text string) {
 // accountOf returns the account of a transaction.
 func (e *explanation) accountOf(txn uint64) *why.Account {
 	a := why.From(e.modelOf(txn), e.namer())
-	e.alternatives = append(e.alternatives, a.Alternatives...)
+	if e.isLinear {
+		return a.InWords()
+	}
+	e.hasPicture = e.hasPicture || a.InWords() != a
 	return a
 }
 
@@ -217,7 +233,6 @@ func (e *explanation) addAccount(a *why.Account) {
 
 func (e *explanation) result() Explanation {
 	result := Explanation{Text: e.text}
-	result.Alternatives = e.alternatives
 	if a := e.account; a != nil {
 		result.Summary = a.Summary
 		result.Rule = a.Rule

@@ -23,13 +23,16 @@ func (w *World) Statement(c Client) string { return w.ExplainStatement(c).Text }
 // ExplainStatement explains why a client's statement is waiting: which transaction it waits for, why that
 // one has not finished, and what would end the wait.
 func (w *World) ExplainStatement(c Client) Explanation {
-	e := &explanation{World: w, client: c.Name, models: map[uint64]*txntrace.Txn{}}
+	return w.explain(c.Name, func(e *explanation) { e.addStatement(c) })
+}
+
+func (e *explanation) addStatement(c Client) {
 	who := phrase.Session(c.Name) + "'s " + phrase.Cut(c.On.Text, 200)
 	if c.On.Txn != 0 && e.name(c.On.Txn) != c.Name {
 		who += " (" + e.name(c.On.Txn) + ")"
 	}
 	wait := e.findWait(c.On.Txn)
-	_, isPaused := w.Cluster.PausedAt()
+	_, isPaused := e.Cluster.PausedAt()
 	waitsForStep := c.On.For.Reason == view.WaitStep || c.On.For.Reason == view.WaitBreakpoint
 	isHolderStuck := wait != nil && !e.Cluster.Reaches(wait.Node, wait.Holders[0].Coordinator)
 	switch {
@@ -60,7 +63,6 @@ func (w *World) ExplainStatement(c Client) Explanation {
 	if wait != nil && c.On.For.Reason == view.WaitLock {
 		e.addRuleOfWait(wait)
 	}
-	return e.result()
 }
 
 // listTxns names transactions, as in "T2 and T3 of alice". A long list ends in their number.

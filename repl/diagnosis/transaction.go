@@ -19,7 +19,10 @@ func (w *World) ExplainTransaction(txn uint64) Explanation {
 		return Explanation{Text: phrase.Txn(txn) + " stands for the initial values of CLUSTER SITES. " +
 			"The cluster began with them, so no commit ran."}
 	}
-	e := &explanation{World: w, models: map[uint64]*txntrace.Txn{}}
+	return w.explain("", func(e *explanation) { e.addTransaction(txn) })
+}
+
+func (e *explanation) addTransaction(txn uint64) {
 	if id := phrase.Txn(txn); !strings.EqualFold(e.namer().Argument(txn), id) {
 		e.addf("%s stands for the latest transaction of session %[1]s. Its ID in results and tables is %[2]s.", e.name(txn), id)
 	}
@@ -49,7 +52,6 @@ func (w *World) ExplainTransaction(txn uint64) Explanation {
 	}
 	e.suggestRemedy(txn)
 	e.addTimeAxes(txn)
-	return e.result()
 }
 
 // suggestRemedy says what would end an unfinished transaction. The most specific state comes first.

@@ -95,6 +95,8 @@ type Item struct {
 	// Cause is the sequence number of the request that a reply answers, or of the write of a record; or 0.
 	Cause  uint64
 	Effect sequence.Effect
+	// Words replaces the label in linear text, unless it is "".
+	Words string
 
 	IsUnforced    bool // it is a synced record for which nothing has waited
 	IsRepeatCount bool // it is an Across that counts repeated messages
@@ -210,7 +212,10 @@ func OfChart(c *sequence.Chart) *Diagram {
 
 // newDiagram gives a chart its columns and rows.
 func newDiagram(c *sequence.Chart) *Diagram {
-	d := &Diagram{Txn: c.Txn, Coordinator: c.Coordinator, Participants: c.Participants, Notes: c.Notes, chart: c}
+	d := &Diagram{Txn: c.Txn, Coordinator: c.Coordinator, Participants: c.Participants, chart: c}
+	for _, note := range c.Notes {
+		d.Notes = append(d.Notes, note.Text)
+	}
 	if d.isOfTxn() && len(c.Events) > 0 {
 		d.Columns = []Column{{Name: Client}}
 	}

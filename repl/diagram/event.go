@@ -25,6 +25,7 @@ func itemOf(e *sequence.Event) Item {
 		IsUnforced:    e.Kind == sequence.Synced && e.IsUnforced,
 		IsRepeatCount: e.Kind == sequence.RepeatCount,
 		IsMajority:    e.IsMajority,
+		Words:         e.Words,
 		HasLongKey:    e.HasLongKey,
 	}
 }

@@ -1,7 +1,9 @@
 package diagram
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"conclave/explain/sequence"
@@ -30,7 +32,18 @@ func (d *Diagram) Sentences() string {
 		}
 		n.addRow(i, &row)
 	}
-	return strings.Join(append(n.lines, d.Notes...), "\n") + "\n"
+	return strings.Join(append(n.lines, d.linearNotes()...), "\n") + "\n"
+}
+
+// linearNotes returns the notes, with words in place of the time axes. The notes of the chart come first.
+func (d *Diagram) linearNotes() []string {
+	notes := slices.Clone(d.Notes)
+	if d.chart != nil {
+		for i := range min(len(notes), len(d.chart.Notes)) {
+			notes[i] = d.chart.Notes[i : i+1].Words()
+		}
+	}
+	return notes
 }
 
 // narrator words the rows of a diagram in order.
@@ -84,7 +97,7 @@ func (n *narrator) describe(item *Item) string {
 	if item.Kind.isArrow() || item.Kind == SelfMessage {
 		return n.describeMessage(item)
 	}
-	node, label := n.Columns[item.From].Name, item.Labels[0]
+	node, label := n.Columns[item.From].Name, cmp.Or(item.Words, item.Labels[0])
 	switch {
 	case item.Kind == Written:
 		return node + " writes " + label + " to its log, not yet synced"

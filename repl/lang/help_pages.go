@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"conclave/engine/protocol/anomaly"
+	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -32,8 +33,8 @@ func init() { // avoids an initialization cycle: helpIndex lists the pages
 		{"SCRIPTS", helpFile("scripts")},
 		{"OVERWRITING", helpFile("overwriting")},
 		{"SQL", helpFile("sql")},
-		{"SETTINGS", helpSettings},
-		{"POINTS", helpPoints},
+		{"SETTINGS", func() string { return helpSettings().Text() }},
+		{"POINTS", func() string { return helpPoints().Text() }},
 		{"PLACEMENT", helpFile("placement")},
 		{"ERRORS", helpErrors},
 		{"ANOMALIES", helpAnomalies},
@@ -60,7 +61,23 @@ func helpPage(word string) string {
 	return ""
 }
 
-func helpSettings() string {
+// HelpPieces returns the text of Help as pieces, in which a screen reader gets a table by its rows. It is no part of
+// the supported API.
+func HelpPieces(word string) linear.Pieces {
+	var page linear.Pieces
+	switch upper(word) {
+	case "POINTS":
+		page = helpPoints()
+	case "SETTINGS":
+		page = helpSettings()
+	}
+	// Further sections may follow the page.
+	text, _ := Help(word)
+	return append(page, linear.Text(strings.TrimPrefix(text, page.Text())))
+}
+
+func helpSettings() linear.Pieces {
+	var rows [][]string
 	lines := []string{fmt.Sprintf("%-12s  %-10s  %s", "setting", "default", "")}
 	for _, s := range settings {
 		what := s.Summary
@@ -68,9 +85,12 @@ func helpSettings() string {
 			what += ": " + strings.Join(s.Values, ", ")
 		}
 		lines = append(lines, tableRow("%-12s  %-10s  ", what, s.Name, s.Default))
+		rows = append(rows, []string{s.Name, s.Default, what})
 	}
-	lines = append(lines, "", "SET name value changes a setting; SHOW [name] shows its value.")
-	return joinTrimmed(lines)
+	return linear.Pieces{
+		linear.Table(joinTrimmed(lines), []string{"setting", "default", ""}, rows),
+		linear.Text("\n\nSET name value changes a setting; SHOW [name] shows its value."),
+	}
 }
 
 func helpErrors() string {

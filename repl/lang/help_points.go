@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine/crashpoint"
+	"conclave/util/text/linear"
 )
 
 // pointExceptions says where the table of crash points does not hold under other settings.
@@ -54,12 +55,17 @@ func exceptionsAt(p crashpoint.Descriptor) (texts []string) {
 	return texts
 }
 
-func helpPoints() string {
+func helpPoints() linear.Pieces {
 	const format = "%-19s  %-39s  %s"
-	lines := []string{fmt.Sprintf(format, "crash point", "durable state", "client has")}
+	columns := []string{"crash point", "durable state", "client has"}
+	lines := []string{fmt.Sprintf(format, columns[0], columns[1], columns[2])}
+	var rows [][]string
 	for _, p := range crashpoint.All() {
 		lines = append(lines, fmt.Sprintf(format, p.Name, p.Durable, p.ClientHas))
+		rows = append(rows, []string{p.Name, p.Durable, p.ClientHas})
 	}
+	table := linear.Table(joinTrimmed(lines), columns, rows)
+	lines = []string{""}
 	lines = append(lines, "", wrap("KILL node AT point crashes a node there; BREAK point sets a "+
 		"breakpoint. A one-phase commit reaches only prepare.send, prepare.sent and client.told at "+
 		"the coordinator, and onephase.* at the participant. An abort does not reach decision.*, "+
@@ -68,5 +74,5 @@ func helpPoints() string {
 	for _, e := range pointExceptions {
 		lines = append(lines, "", wrap(e.text, ""))
 	}
-	return joinTrimmed(lines)
+	return linear.Pieces{table, linear.Text(joinTrimmed(lines))}
 }

@@ -87,8 +87,8 @@ type Result struct {
 
 	// Mentions holds the sentences of Told and Notes that mention transactions.
 	Mentions txnname.Mentions
-	// Alternatives holds the words for the pictures in Text, for screen readers.
-	Alternatives []linear.Alternative
+	// Pieces holds the parts of Text if any is a table or a picture, for screen readers. See PiecesOf.
+	Pieces linear.Pieces
 }
 
 // Plain reports whether the statement succeeded, and neither inspects the cluster nor reads or
@@ -143,8 +143,19 @@ type Anomaly struct {
 	CommonName   string // "stale read", "causal reverse" or "lost update" if Cycle does not show it, or ""
 	TextbookName string // the one name that a textbook gives it; if it is "", Name alone determines that
 
+	// LinearCycle is Cycle without arrows, as in "T1 to T2, rw x". It is nil if the anomaly has no edges.
+	LinearCycle []string
+
 	// Source is the anomaly as the engine has found it, with the edges that Cycle and Words describe.
 	Source engine.Anomaly
+}
+
+// WordEdges sets a.LinearCycle, with the given names for transactions.
+func WordEdges(a *Anomaly, name func(txn uint64) string) {
+	a.LinearCycle = nil
+	for _, edge := range a.Source.Edges {
+		a.LinearCycle = append(a.LinearCycle, name(edge.From)+" to "+name(edge.To)+", "+edge.Label)
+	}
 }
 
 // Begun describes the transaction that a BEGIN started.

@@ -4,6 +4,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
 )
@@ -43,7 +44,7 @@ func handleTiming(s *Sessions, _ *callState, st lang.Timing) *Error {
 }
 
 func handleHelpOn(_ *Sessions, call *callState, st lang.HelpOn) *Error {
-	call.Result.Text, _ = lang.Help(st.Word)
+	result.SetPieces(&call.Result, lang.HelpPieces(st.Word)...)
 	return nil
 }
 

@@ -84,6 +84,7 @@ func nameAnomaly(a *result.Anomaly, names txnname.Namer) {
 		a.Cycle[i] = edge.Format(names.Short)
 		a.Words[i] = edge.Explain(names.Short)
 	}
+	result.WordEdges(a, names.Short)
 	// An anomaly such as a partial commit has no edges, but facts. Each mentions its one transaction
 	// before any key.
 	if len(edges) == 0 && len(a.Txns) == 1 {

@@ -290,7 +290,7 @@ func parseError(syntaxErrs []*lang.Error) *Error {
 // They are journaled like the lesson's own, and BACK can undo them.
 func handleLesson(s *Sessions, call *callState, st lang.Lesson) *Error {
 	if syllabus.IsList(st.Name) {
-		call.Result.Text = syllabus.List(lesson.Course(s.config.Lessons), st.Name, nil)
+		call.Result.Text = syllabus.List(lesson.Course(s.config.Lessons), st.Name, nil).Text()
 		return nil
 	}
 	path, isUsersFile := stmt.Path(call.Place, st.Name), false

@@ -174,7 +174,7 @@ func (q *query) Poll() error {
 // fill copies the query's output into r.
 func (q *query) fill(r *Result) {
 	r.Text, r.Told = q.Text, q.Told
-	r.Alternatives = append(r.Alternatives, q.Answer.Alternatives...)
+	r.Pieces = q.Answer.Pieces
 	columns := q.Columns
 	if q.utility != nil {
 		columns = q.conn.Finish(q.utility, q.Call, &q.Answer).Columns

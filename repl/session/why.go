@@ -67,8 +67,8 @@ func explainID(s *Sessions, r *Result, id lang.TxnID) *Error {
 	var other Result
 	if explainTxn(s, &other, uint64(id)) == nil {
 		r.Subject = other.Subject
-		r.Text += "\nAnother transaction has the ID " + other.Subject + ". " + other.Text
-		r.Alternatives = append(r.Alternatives, other.Alternatives...)
+		result.Surround(&other, "\nAnother transaction has the ID "+other.Subject+". ", "")
+		result.SetPieces(r, slices.Concat(result.PiecesOf(r), result.PiecesOf(&other))...)
 	}
 	return nil
 }
@@ -86,7 +86,7 @@ func explainSession(s *Sessions, r *Result, c *client) *Error {
 	}
 	explainIdleTxn(s, r, c.LastTxn)
 	if unfinished := s.jobs.WhyUnfinished(c.Name); unfinished != "" {
-		r.Text += "\n" + strings.TrimSpace(unfinished)
+		result.Surround(r, "", "\n"+strings.TrimSpace(unfinished))
 	}
 	return nil
 }
@@ -136,13 +136,14 @@ func explainIdleTxn(s *Sessions, r *Result, txn uint64) {
 	default: // the account has the error, or something more recent
 		return
 	}
-	r.Text = fmt.Sprintf("In %s, %s. That error undid only its own statement, so %s.\n%s",
-		txnname.Namer(s.txnName).Full(txn), c.survived.reason, sequel, r.Text)
+	preface := fmt.Sprintf("In %s, %s. That error undid only its own statement, so %s.\n",
+		txnname.Namer(s.txnName).Full(txn), c.survived.reason, sequel)
+	result.Surround(r, preface, "")
 }
 
 func setExplanation(r *Result, e diagnosis.Explanation) {
 	r.Text = e.Text
-	r.Alternatives = append(r.Alternatives, e.Alternatives...)
+	r.Pieces = e.Pieces
 	r.Account = nil
 	if e.Summary != "" {
 		r.Account = &result.Account{Summary: e.Summary, Steps: e.Steps, Rule: e.Rule}

@@ -9,6 +9,7 @@ import (
 	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
 	"conclave/explain/txnname"
+	"conclave/repl/result"
 	"conclave/repl/session/internal/inspect"
 	"conclave/util/text/phrase"
 )
@@ -33,7 +34,7 @@ func explainNode(s *Sessions, call *callState, node view.Node) *Error {
 	}
 	faults := append(describeNetworkFaults(s.cluster, node.Node), describeLocalFaults(s.cluster, node.Node)...)
 	if len(faults) > 0 {
-		r.Text = strings.Join(faults, " ") + "\n" + r.Text
+		result.Surround(r, strings.Join(faults, " ")+"\n", "")
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"conclave/explain/why"
 	"conclave/repl/diagnosis"
 	"conclave/repl/lang"
+	"conclave/repl/result"
 )
 
 // whySubject is what a bare WHY explains: the latest statement of a transaction, in any session. An autocommit
@@ -75,7 +76,7 @@ func (w *whySubject) explain(s *Sessions, r *Result) bool {
 	}
 	isPartialCommit := txntrace.Of(s.cluster, txn).Ending.State == txntrace.Split // that explains the data, and no snapshot does
 	if a := why.From(read, s.txnName); a.Read != "" && !isPartialCommit {
-		r.Text += "\nAfterwards a read (" + txnname.Namer(s.txnName).Full(w.read) + ") " + a.Read + "."
+		result.Surround(r, "", "\nAfterwards a read ("+txnname.Namer(s.txnName).Full(w.read)+") "+a.Read+".")
 	}
 	return true
 }

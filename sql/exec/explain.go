@@ -40,8 +40,8 @@ type explainer struct {
 	// locks is the locking clause in effect.
 	locks parse.Locking
 	text  strings.Builder
-	// tree is the end of text, if that is a drawing, with its words.
-	tree linear.Alternative
+	// pieces holds the parts of text, if that ends in a tree.
+	pieces linear.Pieces
 }
 
 // explainedScan is a scan with its spans, as far as they are known without reading.
@@ -80,7 +80,7 @@ func (x *explainer) end() {
 		x.render()
 	}
 	*x.exec.Answer, x.exec.step = Answer{Text: strings.TrimRight(x.text.String(), "\n"), Tag: "EXPLAIN"}, nil
-	x.exec.Answer.Alternatives = append(x.exec.Answer.Alternatives, x.tree)
+	x.exec.Answer.Pieces = x.pieces
 	if x.exec.Call != nil {
 		x.exec.Columns = PlanColumns
 		for line := range strings.SplitSeq(x.exec.Text, "\n") {

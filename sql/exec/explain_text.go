@@ -13,6 +13,7 @@ import (
 	"conclave/sql/parse"
 	"conclave/sql/plan"
 	"conclave/sql/schema"
+	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -312,7 +313,8 @@ func (x *explainer) writeDiagram(rounds string) {
 		x.text.WriteByte('\n')
 		start := x.text.Len()
 		x.writeLines("", lines)
-		x.tree.Drawing = strings.TrimRight(x.text.String()[start:], "\n")
-		x.tree.Words = strings.Join(withoutMiddle(sentences), "\n")
+		text := strings.TrimRight(x.text.String(), "\n")
+		tree := linear.Picture(text[start:], strings.Join(withoutMiddle(sentences), "\n"))
+		x.pieces = linear.Pieces{linear.Text(text[:start]), tree}
 	}
 }

@@ -121,8 +121,8 @@ type Answer struct {
 
 	numUpdated int // the rows of Count that ON CONFLICT DO UPDATE has updated
 
-	// Alternatives holds the words for the tree in the text of EXPLAIN.
-	Alternatives []linear.Alternative
+	// Pieces holds the parts of Text, if that is an EXPLAIN with a tree.
+	Pieces linear.Pieces
 }
 
 // VerbOf is a.Verb for people: it says so if an INSERT has updated rows.

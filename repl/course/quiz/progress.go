@@ -12,6 +12,7 @@ import (
 	"conclave/repl/course/syllabus"
 	"conclave/repl/terminal"
 	"conclave/util/osfile/atomicfile"
+	"conclave/util/text/linear"
 )
 
 // Progress is the file that lists the finished lessons, one name a line. Its path is that of the
@@ -59,6 +60,6 @@ func (p Progress) Finish(course []lesson.Lesson, src []byte) error {
 }
 
 // List is syllabus.List with a mark before each finished lesson.
-func (p Progress) List(course []lesson.Lesson, name string) string {
+func (p Progress) List(course []lesson.Lesson, name string) linear.Pieces {
 	return syllabus.List(course, name, p.finished())
 }

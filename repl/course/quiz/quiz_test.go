@@ -83,7 +83,7 @@ func TestProgress(t *testing.T) {
 		if err := p.Finish(course, src); err != nil {
 			t.Fatal(err)
 		}
-		return p.List(course, "")
+		return p.List(course, "").Text()
 	}
 	finish(map[string]string{"HOME": home, "CONCLAVE_HISTORY": ""}, course[1].Source)
 	finish(map[string]string{"HOME": home}, []byte("# Lesson 2: A teacher's own.\n"))

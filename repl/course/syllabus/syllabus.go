@@ -61,8 +61,17 @@ func IsList(name string) bool {
 
 // List returns the text of `LESSON name`, for a name of which IsList is true: an overview that fits
 // a screen for "", and otherwise the titles. The lessons named in finished are marked.
-func List(lessons []lesson.Lesson, name string, finished []string) string {
-	l := &listing{finished: finished}
+func List(lessons []lesson.Lesson, name string, finished []string) linear.Pieces {
+	drawn := listing{finished: finished, finishedMark: "✓"}
+	worded := listing{finished: finished, finishedMark: "finished lesson "}
+	text := drawn.list(lessons, name)
+	if drawn.marks == 0 {
+		return linear.Pieces{linear.Text(text)}
+	}
+	return linear.Pieces{linear.Picture(text, worded.list(lessons, name))}
+}
+
+func (l *listing) list(lessons []lesson.Lesson, name string) string {
 	if name == "" {
 		l.overview(Courses(lessons))
 	}
@@ -78,6 +87,7 @@ func List(lessons []lesson.Lesson, name string, finished []string) string {
 type listing struct {
 	strings.Builder
 	finished     []string
+	finishedMark string // precedes the number of a finished lesson
 	total, marks int
 }
 
@@ -108,13 +118,14 @@ func (l *listing) titles(heading string, lessons []lesson.Lesson) {
 	l.WriteString(heading + "\n")
 	lines := strings.SplitAfter(lesson.List(lessons), "\n")
 	for i, each := range lessons {
-		mark := l.mark(each)
-		l.WriteString(mark + lines[i][phrase.Width(mark):])
+		line := lines[i]
+		// A mark takes the place of the first space.
+		if mark := l.mark(each); mark != "" {
+			line = mark + line[1:]
+		}
+		l.WriteString(line)
 	}
 }
-
-// FinishedMark precedes the number of a finished lesson in a list.
-var FinishedMark = linear.Alternative{Drawing: "✓", Words: "finished lesson "}
 
 // mark counts a lesson, and returns its mark if it is finished.
 func (l *listing) mark(each lesson.Lesson) string {
@@ -123,5 +134,5 @@ func (l *listing) mark(each lesson.Lesson) string {
 		return ""
 	}
 	l.marks++
-	return FinishedMark.Drawing
+	return l.finishedMark
 }

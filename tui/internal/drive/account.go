@@ -8,6 +8,7 @@ import (
 	"conclave/explain/sequence"
 	"conclave/explain/txntrace"
 	"conclave/repl/diagram"
+	"conclave/repl/lang"
 	"conclave/tui/internal/scene"
 )
 
@@ -74,8 +75,10 @@ func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool
 	if isTooEarly || b.isOutdatedByFault(txn) {
 		return alarm, false
 	}
-	b.alarmPictures = append(b.alarmPictures, a.Alternatives...)
 	alarm = scene.Alarm{Words: a.Summary, Tone: diagram.Doubt, AccountOf: txn}
+	if worded := a.InWords(); worded != a && a.State == txntrace.Aborted {
+		alarm.LinearWords = lang.Escape(worded.Summary)
+	}
 	switch {
 	case isPrepared:
 		// A participant has yet to learn the outcome.
@@ -177,6 +180,7 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 		// The caption has the summary, so the alarm shrinks to "T4 IN DOUBT", and is no longer an
 		// announcement.
 		alarm.AccountOf = 0
+		alarm.LinearWords = ""
 		alarm.Words = b.name(a.Txn) + " " + endingNames[a.State]
 	}
 }

@@ -96,7 +96,7 @@ func (b *sceneBuilder) alarms(nodes []scene.Node) []scene.Alarm {
 	b.addInDoubtAlarms(&list)
 	for _, v := range b.traceFrom(b.driver.stepStart) {
 		if v.EventKind() == engine.TraceDeadlock {
-			list.add(diagram.Bad, "%s", b.describeDeadlock(&v))
+			list = append(list, b.deadlockAlarm(&v))
 		}
 	}
 	if v := b.driver.sagaWithVerdict(); v != nil {

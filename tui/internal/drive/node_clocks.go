@@ -11,7 +11,6 @@ import (
 	"conclave/repl/lang"
 	"conclave/tui/internal/focus"
 	"conclave/tui/internal/scene"
-	"conclave/util/text/linear"
 )
 
 // Timestamps come from one central oracle, or from the nodes' clocks, which may be skewed. With
@@ -84,8 +83,7 @@ func (b *sceneBuilder) addNodeClockAlarms(list *alarmList) {
 				axis = timeaxis.OfEndedWait(v)
 				words = timeaxis.SentencesOfEndedWait(v)
 			}
-			b.alarmPictures = append(b.alarmPictures, linear.Alternative{Drawing: axis, Words: words})
-			list.add(diagram.Doubt, "%s", axis)
+			*list = append(*list, scene.Alarm{Words: axis, LinearWords: words, Tone: diagram.Doubt})
 		} else if format := resolutions[v.EventKind()]; format != "" {
 			list.add(diagram.Doubt, format, v.Node, formatData(v.Key()), b.name(v.Txn))
 		}

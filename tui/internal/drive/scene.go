@@ -12,7 +12,6 @@ import (
 	"conclave/repl/session"
 	"conclave/tui/internal/focus"
 	"conclave/tui/internal/scene"
-	"conclave/util/text/linear"
 )
 
 // Room holds the size limits of a scene, which match what the screen can show.
@@ -63,7 +62,6 @@ func (b *sceneBuilder) build() *scene.Scene {
 		s.Offered = baseName(d.lessonToReplay.Name)
 	}
 	s.Alarms = b.alarms(s.Nodes)
-	s.Step.Facts.AlarmPictures = b.alarmPictures
 	b.addAccount(s)
 	b.addWarnings(s)
 	b.addStop(s)
@@ -127,9 +125,6 @@ type sceneBuilder struct {
 	clients       []session.ClientView
 	partitions    [][]string // the nodes on each side of a network partition
 	isLoadRunning bool       // the scene is a glimpse into the middle of a LOAD
-
-	// alarmPictures has the words for the time axes and the wait-for cycles that alarms draw.
-	alarmPictures []linear.Alternative
 
 	// caption is the driver's caption, or nil if accountReplacesCaption.
 	caption []string

@@ -176,11 +176,11 @@ func (b *sceneBuilder) focusOnLastCommit() {
 	}
 }
 
-// addPictureResults adds the results of the latest step whose text has a picture.
+// addPictureResults adds the results of the latest step whose text has a picture or a table.
 func (b *sceneBuilder) addPictureResults(step *scene.Step) {
 	facts := &step.Facts
 	for _, r := range lastN(b.driver.recentResults, b.driver.numStepResults) {
-		if r.Alternatives != nil {
+		if r.Pieces != nil {
 			facts.PictureResults = append(facts.PictureResults, r)
 		}
 	}

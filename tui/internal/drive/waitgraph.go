@@ -9,6 +9,7 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
 	"conclave/explain/waitfor"
+	"conclave/repl/diagram"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
@@ -324,13 +325,16 @@ func describeRules(victims []*engine.TraceView, name func(txn uint64) string) (r
 	return rules
 }
 
-// describeDeadlock names a cycle and its victim: "deadlock: T1 → T2 → T1; T2 is the victim".
-func (b *sceneBuilder) describeDeadlock(v *engine.TraceView) string {
+// deadlockAlarm names a cycle and its victim: "deadlock: T1 → T2 → T1; T2 is the victim".
+func (b *sceneBuilder) deadlockAlarm(v *engine.TraceView) scene.Alarm {
 	cycle := b.names(rivalsOf(v))
 	cycle = append(cycle, cycle[0])
-	path := strings.Join(cycle, " → ")
-	b.alarmPictures = append(b.alarmPictures, linear.Alternative{Drawing: path, Words: linear.WaitChain(cycle)})
-	return "deadlock: " + path + "; " + b.name(v.Txn) + " is the victim"
+	describe := func(path string) string { return "deadlock: " + path + "; " + b.name(v.Txn) + " is the victim" }
+	return scene.Alarm{
+		Words:       describe(strings.Join(cycle, " → ")),
+		LinearWords: describe(linear.WaitChain(cycle)),
+		Tone:        diagram.Bad,
+	}
 }
 
 // isDeadlockVictim reports whether this step has aborted a transaction to end a deadlock.

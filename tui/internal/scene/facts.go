@@ -6,7 +6,6 @@ import (
 	"conclave/explain/why"
 	"conclave/repl/diagram"
 	"conclave/repl/result"
-	"conclave/util/text/linear"
 )
 
 // Voter is a node's participant in a transaction.
@@ -62,8 +61,6 @@ type Facts struct {
 
 	// PictureResults has the results of the latest step that have a picture, which the web page words.
 	PictureResults []*result.Result
-	// AlarmPictures has the words for the pictures within the alarms.
-	AlarmPictures []linear.Alternative
 
 	Warnings []string // of the latest line or step
 	Fix      string   // the line that corrects the latest mistake, or ""

@@ -273,6 +273,8 @@ type Answer struct {
 type Alarm struct {
 	Words string // "T4 is in doubt on n1 and n2: coordinator n3 is down"
 	Tone  diagram.Tone
+	// LinearWords replaces Words in linear text. It is "" unless Words draws a time axis or a cycle.
+	LinearWords string
 	// AccountOf is the transaction whose summary ends Words, or 0. The summary is the first
 	// sentence with which the statement WHY explains a transaction.
 	AccountOf uint64

@@ -1,9 +1,9 @@
 // Package linear supports linear text: output for screen readers, in which nothing depends on a symbol or on a
 // column.
 //
-// Code that draws a picture into a text also words the picture from the same data, and stores the two beside
-// the text as an [Alternative]. A result has its alternatives whatever the environment says, so a session
-// behaves the same for all users. A printer in linear mode then calls [Apply]:
+// Code that draws a picture also words it from the same data, and keeps the two in a [Piece]. A result has its
+// pieces whatever the environment says, so a session behaves the same for all users. A printer in linear mode then
+// calls [Pieces.Words]:
 //
 //	drawing  ├─ GET ─▸ r1 on n1
 //	words    GET goes to r1 on n1.
@@ -26,19 +26,6 @@ func IsRequested(lookup func(string) (string, bool)) bool {
 	}
 	value, _ := lookup(Variable)
 	return !slices.Contains([]string{"", "0", "false", "no", "off"}, strings.ToLower(strings.TrimSpace(value)))
-}
-
-// Alternative is a picture in a text, and the words that can take its place.
-type Alternative struct{ Drawing, Words string }
-
-// Apply returns text with each of the drawings replaced by its words.
-func Apply(text string, alternatives []Alternative) string {
-	for _, a := range alternatives {
-		if a.Drawing != "" {
-			text = strings.ReplaceAll(text, a.Drawing, a.Words)
-		}
-	}
-	return text
 }
 
 // Sentence returns s with a full stop, unless it has its end mark already.

@@ -63,6 +63,7 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 			Name: a.Name, Cycle: a.Cycle, Words: a.Words, CommonName: a.CommonName, TextbookName: verdict.AnomalyName(&a),
 		}
 		found.Source = a
+		result.WordEdges(&found, phrase.Txn)
 		for _, id := range a.Txns {
 			found.Txns = append(found.Txns, phrase.Txn(id))
 		}

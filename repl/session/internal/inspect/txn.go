@@ -8,7 +8,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/explain/sequence"
 	"conclave/explain/txntrace"
 	"conclave/explain/why"
 	"conclave/repl/diagnosis"
@@ -18,7 +17,6 @@ import (
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
 	"conclave/util/osfile/userfile"
-	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -150,7 +148,7 @@ func (in *Inspector) Diagram(x *stmt.Call, st lang.Diagram) *result.Error {
 	trace := in.Cluster.Trace(0)
 	d := diagram.OfNamed(trace, in.Cluster.NodeNames(), id, in.TxnNames.Short)
 	if st.File == "" {
-		x.Draw(d.Text(80), linear.Apply(d.Sentences(), sequence.Alternatives(trace, id, in.TxnNames.Short)))
+		x.Draw(d.Text(80), d.Sentences())
 		return nil
 	}
 	format := strings.TrimPrefix(strings.ToLower(filepath.Ext(st.File)), ".")

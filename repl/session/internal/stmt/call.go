@@ -110,6 +110,5 @@ func (c *Client) TxnName() string {
 
 // Draw makes a picture the text of the result. words takes its place in linear text.
 func (c *Call) Draw(drawing, words string) {
-	c.Result.Text = drawing
-	c.Result.Alternatives = append(c.Result.Alternatives, linear.Alternative{Drawing: drawing, Words: words})
+	result.SetPieces(&c.Result, linear.Picture(drawing, words))
 }
