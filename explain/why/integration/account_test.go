@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/explain/txntrace"
 	"conclave/explain/why"
 	"conclave/repl/lang"
@@ -86,7 +87,13 @@ func lastAnswer(t *testing.T, script string) (answer string, _ *engine.Cluster) 
 	}
 	for _, st := range statements {
 		for _, result := range sessions.Execute(st, session.Place{File: "-"}) {
+			if _, isExpect := st.Node.(lang.Expect); isExpect && result.Error == nil {
+				continue
+			}
 			answer = strings.Join(result.Notes, "\n") + "\n" + result.Text
+			if result.Error != nil && result.Error.Code == errcode.NotChecked {
+				answer += "\n" + result.Error.Message
+			}
 			for _, w := range result.Warnings {
 				answer += "\n" + w.Message
 			}

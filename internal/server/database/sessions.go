@@ -37,7 +37,7 @@ func (c *Conn) SelectDatabaseOfScript() *sqlerr.Error {
 	if isStillDefault || c.db.aliases.admit(c.Database, isEmpty) == nil {
 		return nil
 	}
-	return sqlerr.New(sqlerr.FeatureNotSupported, "race works in one database, and %q would be a second one.", c.Database).
+	return sqlerr.New(sqlerr.FeatureNotSupported, "race works in one database, and %q would be a second one", c.Database).
 		Advise("Leave out the statements of the other database.")
 }
 
