@@ -18,6 +18,7 @@ import (
 	"conclave/util/osfile/tty"
 	"conclave/util/testutil/fuzzseed"
 	"conclave/util/testutil/golden"
+	"conclave/util/text/kvtext"
 )
 
 var sixteenColours = func() (style Style) {
@@ -289,7 +290,7 @@ func FuzzJSONString(tf *testing.F) {
 		if err := json.Unmarshal(out, &back); err != nil {
 			t.Fatalf("%q: %s: %v", s, out, err)
 		}
-		if lang.Escape(string(out)) != string(out) {
+		if kvtext.EscapeUnsafe(string(out)) != string(out) {
 			t.Fatalf("%q: raw bytes in %s", s, out)
 		}
 		if decode(back) != s {

@@ -70,7 +70,7 @@ func (f *fakeServer) ScanPrefix(prefix string) (pairs []engine.Pair, _ error) {
 	return pairs, nil
 }
 
-func (f *fakeServer) Peek(key string) (*string, error) {
+func (f *fakeServer) Peek(_ uint64, key string) (*string, error) {
 	if version, exists := f.cluster.NewestVersion(key); exists && !version.Deleted {
 		return &version.Value, nil
 	}

@@ -53,7 +53,7 @@ func TestDefaultKeepsSequenceOfAnotherTable(t *testing.T) {
 		client.run("CREATE TABLE u (n INT DEFAULT nextval('t_id_seq'), v INT)")
 		client.run("ALTER TABLE t RENAME TO r; CREATE TABLE t (id SERIAL)")
 		client.run("INSERT INTO u (v) VALUES (0) RETURNING n => 4")
-		client.run("DROP TABLE r; INSERT INTO u (v) VALUES (0) RETURNING n => 5")
+		client.run("DROP TABLE r => ERROR FOREIGN_KEY; INSERT INTO u (v) VALUES (0) RETURNING n => 5")
 	})
 }
 

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"conclave/repl/lang"
 	"conclave/util/testutil/fuzzseed"
 	"conclave/util/text/kvtext"
 	"conclave/util/text/phrase"
@@ -89,7 +88,7 @@ func FuzzScanner(tf *testing.F) {
 				if tok.pasted {
 					drawn = kvtext.TabsAsSpaces(drawn)
 				}
-				if drawn != lang.Escape(drawn) {
+				if drawn != kvtext.EscapeUnsafe(drawn) {
 					t.Fatalf("%q gives %q", in, tok.text)
 				}
 				if !utf8.ValidString(tok.text) {

@@ -192,16 +192,34 @@ func (s *Server) ScanPrefix(prefix string) (pairs []engine.Pair, err error) {
 	return pairs, err
 }
 
-// Peek returns the committed value of a key, or nil. The read is not in the history.
-func (s *Server) Peek(key string) (value *string, err error) {
-	err = s.interruptible(func(ctx context.Context) error {
-		rows, err := s.readUnrecorded(ctx, s.session, driver.Query{From: key})
+// Peek returns the value of a key, or nil. The read is not in the history. It runs in the transaction with the
+// given ID if that is open, so that a session needs only one connection.
+func (s *Server) Peek(txn uint64, key string) (value *string, err error) {
+	query, open := driver.Query{From: key}, s.openBackend(txn)
+	err = s.interruptible(func(ctx context.Context) (err error) {
+		var rows []driver.Row
+		if open != nil {
+			rows, _, err = open.Read(ctx, query)
+		} else {
+			rows, err = s.readUnrecorded(ctx, s.session, query)
+		}
 		if len(rows) > 0 {
 			value = &rows[0].Value
 		}
 		return err
 	})
 	return value, err
+}
+
+// openBackend returns the driver's transaction for an ID, or nil unless that can still read.
+func (s *Server) openBackend(id uint64) driver.Txn {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	t := s.txns[id]
+	if t == nil || t.state != active || t.backend == nil || t.backend.Failed() {
+		return nil
+	}
+	return t.backend
 }
 
 // readUnrecorded runs queries in one snapshot, in a transaction that has no ID and is not in the

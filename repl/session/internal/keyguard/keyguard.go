@@ -20,10 +20,11 @@ import (
 	"conclave/sql/sqlerr"
 )
 
-// Peeker is an external store that can read a key outside any session's transaction.
+// Peeker is an external store that can read a key without a statement.
 type Peeker interface {
-	// Peek returns the committed value of a key, or nil.
-	Peek(key string) (*string, error)
+	// Peek returns the value of a key that an open transaction sees, or nil. If txn is 0, it returns the
+	// committed value.
+	Peek(txn uint64, key string) (*string, error)
 }
 
 // Guard checks the writes of one statement.
@@ -212,14 +213,18 @@ func (g *Guard) value(key string) *string {
 	return g.committed(key)
 }
 
-// committed returns the latest committed value of a key, or nil.
+// committed returns the latest committed value of a key, or nil. An external store returns the value that Txn sees.
 func (g *Guard) committed(key string) (value *string) {
 	if g.Cluster != nil {
 		version, exists := g.Cluster.NewestVersion(key)
 		return optional(version.Value, exists && !version.Deleted)
 	}
 	if store, canPeek := g.Store.(Peeker); canPeek && g.err == nil {
-		value, g.err = store.Peek(key)
+		var txn uint64
+		if g.Txn != nil {
+			txn = g.Txn.ID()
+		}
+		value, g.err = store.Peek(txn, key)
 	}
 	return value
 }
