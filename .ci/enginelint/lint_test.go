@@ -51,8 +51,8 @@ const (
 // shared lists the packages that the engine may import besides its internal ones. The layers above
 // import them too.
 var shared = []string{
-	"engine/blobs", "engine/crashpoint", "engine/cycles", "engine/errcode", "engine/operation", "engine/tooling",
-	"engine/view", protocolPkg, "engine/protocol/keyspan", "engine/protocol/repair", "engine/protocol/timestamp",
+	"engine/blobs", "engine/crashpoint", "engine/cycles", "engine/operation", "engine/tooling", "engine/view",
+	protocolPkg, "engine/protocol/keyspan", "engine/protocol/repair", "engine/protocol/timestamp",
 	"util/osfile/asyncsync", "util/osfile/signals", "util/text/excerpt",
 }
 

@@ -211,12 +211,14 @@ func (s *Server) Peek(txn uint64, key string) (value *string, err error) {
 	return value, err
 }
 
-// openBackend returns the driver's transaction for an ID, or nil unless that can still read.
+// openBackend returns the driver's transaction for an ID, or nil unless that can read without effect. At
+// SERIALIZABLE it cannot, because the store would count the read in its search for conflicts.
 func (s *Server) openBackend(id uint64) driver.Txn {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	t := s.txns[id]
-	if t == nil || t.state != active || t.backend == nil || t.backend.Failed() {
+	isOpen := t != nil && t.state == active && t.backend != nil && !t.backend.Failed()
+	if !isOpen || t.Isolation == engine.Serializable {
 		return nil
 	}
 	return t.backend
