@@ -533,13 +533,15 @@ func TestLevelInInitFileWithPostgres(t *testing.T) {
 	}
 }
 
-func TestSkippedConnectIsNoted(t *testing.T) {
+// The first file of every test creates tables in the default database.
+func TestConnectToSecondDatabaseIsRefused(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "shop.sql")
 	if err := os.WriteFile(file, []byte("\\c shop\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	r := race(t, Options{Init: []string{file}, Commands: programs("add 1 5"), Only: "races"})
-	if !strings.Contains(fmt.Sprint(r.Notes), "later statements run in the default database") {
+	const want = `shop.sql:1: race works in one database, and "shop" would be a second one. Leave out`
+	if r.Code != 2 || r.Runs != 0 || !strings.Contains(r.Stderr, want) {
 		t.Errorf("got %+v", r)
 	}
 }

@@ -8,9 +8,9 @@ import (
 	"conclave/sql/catalog"
 )
 
-// batch is the program of MGET, EXISTS, MSET and IMPORT: a fixed list of operations. A chain runs
-// the program in one transaction. It calls Start for each attempt, and then Next with the result of
-// each operation, until Next returns no operation.
+// batch is a fixed list of operations: the program of MGET, EXISTS, MSET, IMPORT, and a ROLLBACK TO
+// that restores counters. A chain runs the program in one transaction. It calls Start for each
+// attempt, and then Next with the result of each operation, until Next returns no operation.
 type batch struct {
 	ops     []engine.Op
 	onError []engine.Op // run instead of the rest after an error

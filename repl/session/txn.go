@@ -156,6 +156,11 @@ func (s *Sessions) runData(call *callState, op engine.Op) *Error {
 		return err
 	}
 	op = admitted[0]
+	if op.Kind == engine.OpRollbackTo && call.client.conn.Txn.HasRolledBackCounters() {
+		// ROLLBACK TO gives back no value of a sequence, and no SQL statement may follow before COMMIT.
+		b := &batch{ops: append([]engine.Op{op}, sqlexec.CounterRestores(&call.client.conn.Txn)...)}
+		return b.run(s, call, call.client.conn.Txn.Options)
+	}
 	if call.client.Txn != nil {
 		s.trackOp(call.client.Txn, &call.client.conn.Txn, op.Kind, op.Key)
 		return s.submit(call, call.client.Txn.Submit(op))

@@ -234,8 +234,9 @@ func requireOrder(e *Expr) {
 
 // typeName returns the name of a type in the session's dialect.
 func (b *binder) typeName(t types.Type) string {
-	// The conclave dialect has names of its own only for the kinds up to Real.
-	if b.env.Postgres || t.Kind > types.Real {
+	// The conclave dialect has names of its own only for the kinds up to Real. An untyped literal
+	// has the kind Null, and is called unknown in both dialects.
+	if b.env.Postgres || t.Kind > types.Real || t.Kind == types.Null {
 		return t.Base().String()
 	}
 	return t.Kind.String()

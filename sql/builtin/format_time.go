@@ -269,7 +269,11 @@ func readDate(s, template string, kind types.Kind, zone *time.Location) (value, 
 	if err != nil {
 		return value{}, err
 	}
-	return r.result(kind, zone)
+	v, err := r.result(kind, zone)
+	if err != nil && err.State == sqlerr.DatetimeOverflow {
+		return value{}, sqlerr.New(sqlerr.DatetimeOverflow, "a field of '%s' is out of range", s)
+	}
+	return v, err
 }
 
 func isNumberPattern(pattern string) bool {
@@ -385,7 +389,7 @@ func (r *dateReader) result(kind types.Kind, zone *time.Location) (value, *sqler
 		f["HH"] = f["HH"]%12 + 12*max(f["PM"]-1, 0)
 	}
 	if f["HH"] > 23 || f["SS"] > 59 {
-		return value{}, sqlerr.New(sqlerr.DatetimeOverflow, "a field of the time is out of range")
+		return value{}, errFieldOverflow()
 	}
 	// A missing year is 1 BC, and a missing month or day is the first.
 	fields := [5]int64{cmp.Or(f["YY"], -1), cmp.Or(f["MM"], 1), cmp.Or(f["DD"], 1), f["HH"], f["MI"]}

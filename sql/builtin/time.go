@@ -204,10 +204,19 @@ func makeTimestamp(kind types.Kind, f [5]int64, seconds float64, zone *time.Loca
 	case f[0] < 0 || f[0] > 9999:
 		return value{}, sqlerr.Unsupported("dates outside the years 1 to 9999").WithCode(errcode.Type)
 	case slices.Min(f[1:]) < 0 || slices.Max(f[1:]) > 99 || !(seconds >= 0 && seconds <= 60):
-		return value{}, sqlerr.New(sqlerr.DatetimeOverflow, "a field of the date or time is out of range")
+		return value{}, errFieldOverflow()
 	}
-	return types.Parse(fmt.Sprintf("%04d-%d-%d %d:%d:%f", f[0], f[1], f[2], f[3], f[4], seconds),
-		types.Of(kind), zone)
+	literal := fmt.Sprintf("%04d-%d-%d %d:%d:%f", f[0], f[1], f[2], f[3], f[4], seconds)
+	v, err := types.Parse(literal, types.Of(kind), zone)
+	if err != nil && err.State == sqlerr.DatetimeOverflow {
+		// The error quotes literal, which the user has not written.
+		return value{}, errFieldOverflow()
+	}
+	return v, err
+}
+
+func errFieldOverflow() *sqlerr.Error {
+	return sqlerr.New(sqlerr.DatetimeOverflow, "a field of the date or time is out of range")
 }
 
 // makeInterval takes years, months, weeks, days, hours, minutes and seconds.

@@ -98,3 +98,18 @@ func TestDefaultDialectHasSQLStates(t *testing.T) {
 		}
 	}
 }
+
+func TestErrorsDescribeWhatWasWritten(t *testing.T) {
+	s := newSessions(t, session.Config{})
+	for _, c := range []struct{ expr, want string }{
+		{"to_char(interval '26 hours', 'HH24:MI')", "to_char for (interval, unknown)"},
+		{"lower(1, 'a')", "lower does not accept (INT, unknown)"},
+		{"to_date('2024-02-30', 'YYYY-MM-DD')", "a field of '2024-02-30' is out of range"},
+		{"to_timestamp('3.2.2024 25', 'DD.MM.YYYY HH24')", "a field of '3.2.2024 25' is out of range"},
+		{"make_time(25, 1, 1)", "a field of the date or time is out of range"},
+	} {
+		if err := execLine(t, s, "SELECT "+c.expr).Error; err == nil || !strings.Contains(err.Message, c.want) {
+			t.Errorf("%s: got %+v, want %q", c.expr, err, c.want)
+		}
+	}
+}

@@ -22,7 +22,7 @@ import (
 // so it is never rolled back, and no transaction waits for it. The exception is a transaction that
 // has created or restarted the sequence. It owns the counter, which no other transaction can see
 // yet, and advances it with its own writes. ROLLBACK TO undoes those, so the transaction also
-// remembers the count, and its next statement writes that again.
+// remembers the count, and writes that again.
 
 // rowIDBlock is the number of row IDs reserved at once for a table without a primary key.
 const rowIDBlock = 1000
@@ -365,10 +365,20 @@ func (r *Executor) restoreCounters() bool {
 	if !r.Txn.HasRolledBackCounters() || r.Inspects() || r.Txn.Options.ReadOnly {
 		return false
 	}
-	for _, c := range r.Txn.TakeRolledBackCounters() {
-		r.enqueue(engine.Op{Kind: engine.OpPut, Key: c.Key, Value: strconv.FormatInt(c.Count, 10)})
+	for _, op := range CounterRestores(r.Txn) {
+		r.enqueue(op)
 	}
 	return r.halted
+}
+
+// CounterRestores returns the writes that restore the counters which ROLLBACK TO has set back. The
+// caller must submit them, because t forgets that they are due.
+func CounterRestores(t *catalog.Txn) []engine.Op {
+	var ops []engine.Op
+	for _, c := range t.TakeRolledBackCounters() {
+		ops = append(ops, engine.Op{Kind: engine.OpPut, Key: c.Key, Value: strconv.FormatInt(c.Count, 10)})
+	}
+	return ops
 }
 
 // EmptyStatement returns a call that does only what precedes every statement: it restores the

@@ -50,6 +50,28 @@ func TestLifetimeOfSequenceInScripts(t *testing.T) {
 	}
 }
 
+// A transaction that has created or restarted a sequence draws with its own writes, which ROLLBACK TO undoes.
+func TestRollbackToRepeatsNoValue(t *testing.T) {
+	const lines = `
+		BEGIN; CREATE SEQUENCE s; SAVEPOINT a; SELECT nextval('s') => 1
+		ROLLBACK TO a; COMMIT; SELECT nextval('s') => 2
+		BEGIN; ALTER SEQUENCE s RESTART; SAVEPOINT a; SELECT setval('s', 20) => 20
+		ROLLBACK TO a; ROLLBACK TO a; COMMIT; SELECT nextval('s') => 21
+		BEGIN; ALTER SEQUENCE s RESTART; SAVEPOINT a; SELECT nextval('s') => 1
+		SELECT 1 / 0 => 22012
+		ROLLBACK TO a; PREPARE TRANSACTION 'p'; COMMIT PREPARED 'p'; SELECT nextval('s') => 2
+		CREATE TABLE t (id SERIAL PRIMARY KEY) => OK
+		BEGIN; TRUNCATE t RESTART IDENTITY; SAVEPOINT a; INSERT INTO t DEFAULT VALUES RETURNING id => 1
+		ROLLBACK TO a; COMMIT; INSERT INTO t DEFAULT VALUES RETURNING id => 2`
+	for _, dialect := range []string{"conclave", "postgres"} {
+		for _, mode := range []string{"optimistic", "pessimistic", "locking"} {
+			t.Run(dialect+"/"+mode, func(t *testing.T) {
+				checkLines(t, "SET dialect "+dialect+"; SET mode "+mode+" => OK"+lines)
+			})
+		}
+	}
+}
+
 func TestRenameRepeatsNoValue(t *testing.T) {
 	const setup = `
 		CREATE TABLE t (id SERIAL PRIMARY KEY, v INT); INSERT INTO t (v) VALUES (1), (2), (3) => OK`

@@ -132,7 +132,7 @@ var claims = []claim{
 		alice: COMMIT
 		alice: SHOW application_name => session
 		bob: SELECT current_setting('application_name') = 'session' => f`},
-	{"Only the postgres dialect reads past a ; to find the matching */", `
+	{"Comments nest, so each /* needs its own */", `
 		alice: SELECT 1 /* a /* b */ ; */ + 1 => 2`},
 	{"As in PostgreSQL, RENAME VALUE does not test a CHECK again, although one on mood::text can then fail", `
 		alice: CREATE TYPE mood AS ENUM ('sad'); CREATE TABLE t (m mood CHECK (m::text = 'sad'))
