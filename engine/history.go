@@ -5,7 +5,6 @@ import (
 	"strings"
 	"sync"
 
-	"conclave/engine/errcode"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/check"
 	"conclave/engine/internal/clienterr"
@@ -162,13 +161,6 @@ func (t Tooling) LimitHistoryBytes(n int) {
 	clientsOf(t.cluster).History.SetMaxBytes(n)
 }
 
-// OversizeTxns returns the number of transactions in the history whose operations were not kept
-// because of LimitHistoryBytes.
-func (t Tooling) OversizeTxns() int {
-	defer lock(t.cluster).Unlock()
-	return clientsOf(t.cluster).History.OversizeTxns()
-}
-
 // HasHistory reports whether the history is being recorded.
 func (c *Cluster) HasHistory() bool {
 	defer lock(c).Unlock()
@@ -225,7 +217,7 @@ func (c *Cluster) Check(level Level) []Anomaly {
 		return search.Anomalies
 	}
 	if gap := describeGap(c, search); gap != "" {
-		return []Anomaly{{Name: errcode.NotChecked, Words: []string{gap}}}
+		return []Anomaly{{Name: "NOT_CHECKED", Words: []string{gap}}}
 	}
 	return nil
 }

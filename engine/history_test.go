@@ -235,9 +235,9 @@ func TestHistoryBudget(t *testing.T) {
 			_, _, partial := c.HistorySpan()
 			size := clientsOf(c).History.Sizes(clientsOf(c).LastTxnID()).HistoryBytes
 			if found := c.Tooling().Search(CheckOwn).Anomalies; found != nil || partial != wantPartial || size > budget ||
-				c.Tooling().OversizeTxns() != wantOversize {
+				clientsOf(c).History.OversizeTxns() != wantOversize {
 				t.Fatalf("%d replicas, %s: anomalies %v, partial %v, %d bytes, %d oversize",
-					replicas, when, found, partial, size, c.Tooling().OversizeTxns())
+					replicas, when, found, partial, size, clientsOf(c).History.OversizeTxns())
 			}
 		}
 		overwriteAll(t, c, 1)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
 )
 
@@ -32,7 +33,8 @@ func (r *runner) reportDiskError() {
 		return
 	}
 	if e, ok := sess.Cluster().DiskError().(*engine.Error); ok && e.Message != r.diskError {
-		r.diskError, r.failed = e.Message, true
+		r.diskError = e.Message
+		r.verdict = verdict.Fail
 		r.printError("conclave: " + lang.Escape(e.Message))
 	}
 }

@@ -117,7 +117,7 @@ func (r *remoteRunner) servePipe() {
 		r.printError("conclave: " + note)
 	}
 	lines, reader := newLineReader(r.opts.Stdin, r.out.flush), input.NewPrompt()
-	canContinue := func() bool { return r.canContinue() && r.finalVerdict() == verdict.Pass && !r.interrupted.Load() }
+	canContinue := func() bool { return r.canContinue() && r.verdict == verdict.Pass && !r.interrupted.Load() }
 	for hasLine := true; hasLine && canContinue(); {
 		var line []byte
 		var entries []input.Entry
@@ -129,7 +129,7 @@ func (r *remoteRunner) servePipe() {
 			entries = reader.ReadAll(nil)
 		default:
 			r.printError("conclave: cannot read standard input: " + paths.Cause(lines.err).Error())
-			r.failed = true
+			r.verdict = verdict.Fail
 		}
 		for _, entry := range entries {
 			if canContinue() {
@@ -138,7 +138,7 @@ func (r *remoteRunner) servePipe() {
 		}
 	}
 	r.reportSummary()
-	if r.finalVerdict() != verdict.Pass && r.lineNo > 0 && !r.interrupted.Load() {
+	if r.verdict != verdict.Pass && r.lineNo > 0 && !r.interrupted.Load() {
 		r.reportStop()
 	}
 }
@@ -318,7 +318,7 @@ func (r *remoteRunner) reportLoss(loss *remote.Loss) {
 		return r.text.Append(dst, &session.Result{Status: session.Failed, Error: e})
 	})
 	r.recordFailure(remote.Failure{Code: e.Code, Message: lang.Escape(e.Message)})
-	r.failed = true
+	r.verdict = verdict.Fail
 }
 
 // mayCommit reports whether stmts have a COMMIT, or a write outside a transaction. isInTxn is the state before them.

@@ -54,8 +54,7 @@ type runner struct {
 	exiting       atomic.Bool            // see closeBeforeExit
 	interruptOnce sync.Once              // guards reportInterrupt
 	onResult      func(*session.Result)  // emit, bound once to save an allocation per statement
-	failed        bool                   // input or output has failed
-	verdict       verdict.Verdict        // on all scripts so far
+	verdict       verdict.Verdict        // on all scripts so far; Fail also if input or output has failed
 	inCaption     bool                   // the previous statement of a paged lesson was a non-empty SAY
 	diskError     string                 // the message of the disk failure that has been reported
 	sqlHintShown  bool                   // the hint about multi-line SQL has been shown
@@ -374,14 +373,7 @@ func (r *runner) exitCode() int {
 		r.reportInterrupt()
 		return exitInterrupted
 	}
-	return r.finalVerdict().ExitCode()
-}
-
-func (r *runner) finalVerdict() verdict.Verdict {
-	if r.failed {
-		return verdict.Fail
-	}
-	return r.verdict
+	return r.verdict.ExitCode()
 }
 
 func (r *runner) reportInterrupt() {

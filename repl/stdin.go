@@ -8,6 +8,7 @@ import (
 
 	"github.com/charmbracelet/x/term"
 
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/lang/input"
 	"conclave/util/osfile/paths"
@@ -38,7 +39,7 @@ func (r *runner) readStdin() int {
 	}
 	if err := in.lines.err; err != nil && !errors.Is(err, io.EOF) {
 		r.printError("conclave: cannot read standard input: " + paths.Cause(err).Error())
-		r.failed = true
+		r.verdict = verdict.Fail
 	}
 	hasStopped := r.sess.Load().Halted()
 	r.finish()

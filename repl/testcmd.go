@@ -79,13 +79,13 @@ func Test(o *Options) int {
 	}
 	if len(tests) == 0 {
 		r.printError("conclave: no .kv files in " + lang.Escape(strings.Join(names, ", ")))
-		r.failed = true
+		r.verdict = verdict.Fail
 	}
 	if o.JUnit != "" {
 		if err := userfile.WriteOutput(o.JUnit, junitXML(tests), o.Stderr); err != nil {
 			message := fmt.Sprintf("conclave: cannot write %s: %v", o.JUnit, paths.Cause(err))
 			r.printError(lang.Escape(message))
-			r.failed = true
+			r.verdict = verdict.Fail
 		}
 	}
 	return r.exitCode()

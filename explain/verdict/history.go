@@ -109,3 +109,11 @@ type NoOperations struct{ gap }
 func (NoOperations) Message() string {
 	return "no transaction has an operation, so nothing was checked"
 }
+
+// NothingCommitted means that no transaction of a Jepsen history is known to have committed.
+type NothingCommitted struct{ gap }
+
+// Message implements Limit.
+func (NothingCommitted) Message() string {
+	return "the history has no committed read or write, so nothing was checked"
+}

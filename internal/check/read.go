@@ -118,6 +118,9 @@ func checkJepsen(in io.Reader, f format, level string) (*report, error) {
 		Level: jepsen.Levels[checkLevel], Count: h.Txns(), Unknown: found.Unknown,
 		undecidable: found.Blind, isIncomplete: found.IsIncomplete, isJepsen: true,
 	}
+	if !h.HasCommittedOp() {
+		rep.limits = append(rep.limits, verdict.NothingCommitted{})
+	}
 	for _, a := range found.Found {
 		textbook := cmp.Or(a.TextbookName, verdict.CycleName(a.Name, nil))
 		summary := jepsen.Summary(a.Name)

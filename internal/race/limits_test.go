@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"conclave/internal/race/report"
 )
 
 // raceWithJUnit also returns the system-out of the only test case, on one line.
@@ -87,5 +89,51 @@ func TestQualifiedPassWithPostgres(t *testing.T) {
 		if c.want == "" && (output != "" || r.Warnings != nil) {
 			t.Errorf("a complete verdict has %q and %v", output, r.Warnings)
 		}
+	}
+}
+
+func TestIncompleteSearchWithPostgres(t *testing.T) {
+	startPostgres(t) // for psql
+	const (
+		brokenReader = "total; exit 2"
+		brokenWriter = "sql 'UPDATE accounts SET balance = balance WHERE id = 1'; exit 2"
+	)
+	for _, c := range []struct {
+		calls  []string
+		policy report.Policy
+		code   int
+	}{
+		{[]string{"add 1 1", brokenReader}, report.Policy{}, 2},
+		{[]string{brokenWriter}, report.Policy{}, 2},
+		{[]string{brokenWriter}, report.Policy{AllowsIncomplete: true}, 0},
+		{[]string{brokenWriter}, report.Policy{AllowsIncomplete: true, FailOn: []string{"incomplete"}}, 1},
+	} {
+		opts := races(c.calls...)
+		opts.Policy = c.policy
+		r := race(t, opts)
+		if r.Code != c.code || r.Complete || strings.Count(fmt.Sprint(r.Notes), "so it is not tested") != 1 {
+			t.Errorf("%q with %+v: want exit code %d and one untested command, got %+v", c.calls, c.policy, c.code, r)
+		}
+	}
+
+	// The second command fails on purpose, but only before the first.
+	r := race(t, races("add 1 1", `test "$(sql 'SELECT balance FROM accounts WHERE id = 1')" = 101`))
+	if r.Code != 0 || !r.Complete {
+		t.Errorf("a command that works in one order: %+v", r)
+	}
+	opts := races("lost_update", brokenReader)
+	opts.Commands = append(opts.Commands, opts.Commands[0])
+	opts.AllowsIncomplete = true
+	opts.Preemptions = &one
+	if r := race(t, opts); r.Code != 1 || r.Complete {
+		t.Errorf("--allow-incomplete must not excuse a finding: %+v", r)
+	}
+}
+
+func TestAdviceForACommandThatAlwaysFailsWithPostgres(t *testing.T) {
+	startPostgres(t) // for psql
+	r := race(t, Options{Commands: programs("add 1 5; exit 2"), Only: "faults"})
+	if r.Code != 1 || len(r.Findings) != 1 || !strings.Contains(r.Findings[0].Fix, "make it exit with 0") {
+		t.Errorf("got %+v", r)
 	}
 }

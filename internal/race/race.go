@@ -87,6 +87,7 @@ func explore(ctx context.Context, o *repl.Options, opts *Options, progress *prog
 		err = e.searchOrReplay(ctx, r)
 	}
 	if err == nil {
+		noteUntestedCommands(result.Reports)
 		err = e.verifyRestored(ctx, true)
 	}
 	if opts.Save != "" && ctx.Err() == nil && result.Reports != nil {
@@ -96,6 +97,32 @@ func explore(ctx context.Context, o *repl.Options, opts *Options, progress *prog
 		err = nil // it is only a consequence
 	}
 	return errors.Join(err, e.close())
+}
+
+// noteUntestedCommands makes the search incomplete for each command that has failed in all its serial runs
+// without changing a table, as one that lacks its login does. A command that refuses a request only in
+// some orders is tested. The note goes to the first report that has the command.
+func noteUntestedCommands(reports []*report.Report) {
+	hasWorked := map[string]bool{}
+	for _, r := range reports {
+		for _, s := range r.Serial {
+			if s.Answer.Code == 0 || s.Tables != nil {
+				hasWorked[r.Title(s.Command)] = true
+			}
+		}
+	}
+	isSeen := map[string]bool{}
+	for _, r := range reports {
+		for _, s := range r.Serial {
+			title := r.Title(s.Command)
+			if !hasWorked[title] && !isSeen[title] && r.Failure == "" {
+				r.Untested = append(r.Untested, title)
+				r.Notes = append(r.Notes, "The command "+shellword.Quote(title)+" fails in every serial run, "+
+					"and changes no table, so it is not tested. Check its login and its data.")
+			}
+			isSeen[title] = true
+		}
+	}
 }
 
 // save writes the first finding as a script.

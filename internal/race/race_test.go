@@ -217,7 +217,7 @@ func TestNoVerdictWithPostgres(t *testing.T) {
 	}
 
 	r := race(t, Options{Commands: programs("with_directory_lock"), Upstream: &url, Only: "races"})
-	if r.Code != 0 || r.Complete || !strings.Contains(fmt.Sprint(r.Notes), "while another is held") {
+	if r.Code != 2 || r.Complete || !strings.Contains(fmt.Sprint(r.Notes), "while another is held") {
 		t.Errorf("want a note about a lock outside the database, got %+v", r)
 	}
 	r = race(t, Options{Commands: programs("in_procedure"), Upstream: &url, Only: "faults",

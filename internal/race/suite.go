@@ -46,7 +46,6 @@ func runSuite(ctx context.Context, e *environment, result *report.Result) error 
 			}
 		}
 	}
-	noteUselessCommands(result, members)
 	return nil
 }
 
@@ -103,23 +102,4 @@ func racePair(ctx context.Context, e *environment, result *report.Result, a, b *
 		r.Skipped = ""
 	}
 	return err
-}
-
-// noteUselessCommands makes the search incomplete for each command that has failed in every serial run
-// without writing, as one that lacks its login does.
-func noteUselessCommands(result *report.Result, members []*member) {
-	for i, m := range members {
-		isUseless := !m.hasFailed && !m.hasWritten
-		for _, r := range result.Reports {
-			for _, s := range r.Serial {
-				hasWorked := s.Answer.Code == 0 || s.Tables != nil
-				isUseless = isUseless && !(r.Names[s.Command] == m.name && hasWorked)
-			}
-		}
-		if alone := result.Reports[i]; isUseless {
-			alone.IsUntested = true
-			alone.Notes = append(alone.Notes, "The command "+m.name+" fails in every serial run, and "+
-				"writes nothing, so it is not tested. Check its login and its data.")
-		}
-	}
 }

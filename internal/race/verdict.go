@@ -226,6 +226,7 @@ func (b *baselines) judgeFault(ctx context.Context, r *run) (*verdict, error) {
 		isSame := got.Code == normal.Code && b.comparer.SameOutput(command, got.Stdout, normal.Stdout)
 		return isSame || omitsValuesOf(got, s.of(command))
 	})
+	v.AlwaysFails = all[0].samples[0].outcome.Answers[command].Code != 0
 	switch {
 	case v.IsSilent, !v.IsLost:
 		v.Kind = report.Fault

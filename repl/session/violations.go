@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/util/text/phrase"
@@ -15,6 +16,8 @@ import (
 //
 //	AFTER 1s PUT bob 0
 //	ADVANCE 2s => ERROR INVARIANT
+//
+// A scheduled statement with a mistake, such as KILL n9, is work that never ran, and counts as a violation.
 //
 // A statement that waits, or has an error of its own, leaves the violation to the next statement. If none
 // follows, the violation is unfinished work; see script_unfinished.go.
@@ -56,7 +59,9 @@ func (v *violations) observe(c *client, r *Result) {
 	if r.Error == nil || (!isBackground(r) && c.successor == nil) {
 		return
 	}
-	if isCheck(r.Stmt) || r.Error.Code == errcode.Invariant {
+	// ERROR alone matches every error except those that show a mistake in the script.
+	isMistake := r.By == result.ByAfter && !r.Fits(lang.ExpectError(""))
+	if isMistake || isCheck(r.Stmt) || r.Error.Code == errcode.Invariant {
 		v.addBackground(phrase.Clip(r.Statement), r.Error)
 	}
 }

@@ -1,6 +1,9 @@
 package jepsen
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // History is a parsed Jepsen history.
 type History struct {
@@ -103,3 +106,8 @@ func (h *History) opsOf(t int32) []op {
 
 // Txns returns the number of transactions.
 func (h *History) Txns() int { return len(h.txns) }
+
+// HasCommittedOp reports whether a transaction with an operation has completed with :ok.
+func (h *History) HasCommittedOp() bool {
+	return slices.ContainsFunc(h.txns, func(t txn) bool { return t.outcome == committed && t.count > 0 })
+}

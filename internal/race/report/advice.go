@@ -140,6 +140,9 @@ func (f *Finding) explainFault() (summary, fix string) {
 	switch {
 	case f.repeatsCommit() && !f.IsLost:
 		return name + " does not learn that its commit has succeeded, and writes again.", fixIdempotency
+	case f.IsSilent && f.IsLost && f.AlwaysFails:
+		return name + " fails even without a fault, so its answer does not show that its writes are lost.",
+			"Run the command by itself, and make it exit with 0 when it has done its work."
 	case f.IsSilent && (f.IsLost || !f.repeatsWrite()):
 		return name + " gives its normal answer after a fault, but its writes are lost.", fixSwallowed
 	case f.Commits > 1:

@@ -66,7 +66,8 @@ func (r *Result) verdictOn(c testCase) (word, reason string) {
 	if len(c.findings) > 0 {
 		parts = append(parts, r.countText(c.findings))
 	}
-	isComplete := c.search.isComplete() && !c.in.IsUntested
+	isUntested := slices.Contains(c.in.Untested, c.name) || (c.class == "races" && c.in.Untested != nil)
+	isComplete := c.search.isComplete() && !isUntested
 	if !isComplete {
 		parts = append(parts, incomplete)
 	}

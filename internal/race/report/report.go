@@ -104,6 +104,7 @@ type Finding struct {
 	Cause       *gate.Statement // for an error or a conflict, the statement after which the command has given up
 	IsLost      bool            // after a fault, the rows are in an earlier state of the normal run
 	IsSilent    bool            // after a fault, the answer is the normal one
+	AlwaysFails bool            // the command fails even without a fault
 	Commits     int             // the transactions that change rows in the normal run
 	OtherFaults []string        // the other kinds of fault that have the same effect
 	Invariant   string
@@ -159,11 +160,11 @@ type Report struct {
 	Findings              []*Finding // in the order of their discovery
 	Ignored               map[outcome.Reason][]string
 	Notes                 []string
+	Untested              []string // the titles of the commands that have always failed
 
 	// These are for a part of a suite.
-	Failure    string // why there is no verdict, or ""
-	Skipped    string // why a pair is not raced, or ""
-	IsUntested bool   // its command has always failed
+	Failure string // why there is no verdict, or ""
+	Skipped string // why a pair is not raced, or ""
 }
 
 // Clear forgets what has been found, for a new start.
@@ -177,7 +178,7 @@ func (r *Report) Clear() {
 }
 
 func (r *Report) isComplete() bool {
-	return r.Failure == "" && !r.IsUntested && r.Races.isComplete() && r.Faults.isComplete() &&
+	return r.Failure == "" && r.Untested == nil && r.Races.isComplete() && r.Faults.isComplete() &&
 		r.Replay.isComplete()
 }
 
