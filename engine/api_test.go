@@ -320,21 +320,22 @@ func TestStringOfUnknownConstant(t *testing.T) {
 
 // The following tests cover contexts that end while a call waits.
 
-// expiringContext exceeds its deadline when a caller first waits for it.
+// expiringContext exceeds its deadline when a caller first waits for it, after Begin.
 type expiringContext struct {
 	context.Context
-	expired bool
+	cancel   func()
+	hasBegun bool
 }
 
 func (c *expiringContext) Done() <-chan struct{} {
-	c.expired = true
-	done := make(chan struct{})
-	close(done)
-	return done
+	if c.hasBegun {
+		c.cancel()
+	}
+	return c.Context.Done()
 }
 
 func (c *expiringContext) Err() error {
-	if c.expired {
+	if c.Context.Err() != nil {
 		return context.DeadlineExceeded
 	}
 	return nil
@@ -343,7 +344,10 @@ func (c *expiringContext) Err() error {
 // beginWithDeadline begins a transaction whose context ends as soon as the transaction blocks.
 func beginWithDeadline(t *testing.T, c *engine.Cluster, o engine.TxnOptions) *engine.Txn {
 	t.Helper()
-	x, err := c.BeginContext(&expiringContext{Context: context.Background()}, o)
+	ctx := new(expiringContext)
+	ctx.Context, ctx.cancel = context.WithCancel(t.Context())
+	x, err := c.BeginContext(ctx, o)
+	ctx.hasBegun = true
 	kit.Must(t, err)
 	return x
 }
@@ -396,15 +400,14 @@ func TestEndedContextFailsNextCall(t *testing.T) {
 	}
 }
 
-// Nothing runs in the background, so the end of a context takes effect at the next call.
-func TestIdleTxnOutlivesItsContext(t *testing.T) {
+func TestIdleTxnEndsWithItsContext(t *testing.T) {
 	c := kit.Cluster(t, engine.Options{})
 	kit.Store(t, c, "a", "old")
 	ctx, cancel := context.WithCancel(t.Context())
 	idle, err := c.BeginContext(ctx, engine.TxnOptions{})
 	kit.Must(t, err)
 	kit.Must(t, idle.Lock("bob"))
-	cancel()
+	defer cancel()
 	keepsOldVersion := func() bool {
 		for range 3 {
 			kit.Store(t, c, "a", "new")
@@ -417,6 +420,10 @@ func TestIdleTxnOutlivesItsContext(t *testing.T) {
 	other := kit.Begin(t, c, engine.TxnOptions{NoWait: true})
 	if err := other.Lock("bob"); !errors.Is(err, engine.ErrWaiting) {
 		t.Errorf("Lock beside the idle transaction = %v, want a wait", err)
+	}
+	cancel()
+	for idle.State() != "ended" {
+		runtime.Gosched()
 	}
 	if _, _, err := idle.Get("a"); !errors.Is(err, engine.ErrCanceled) {
 		t.Errorf("the next call = %v, want ErrCanceled", err)

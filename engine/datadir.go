@@ -100,14 +100,18 @@ func (c *Cluster) Dir() (path string, isNew bool) {
 	return stateOf(c).dir.Path, !stateOf(c).recovered
 }
 
-// Close stops a cluster that has a data folder, and unlocks the directory. Open transactions are
-// aborted, and later operations fail with ErrUnavailable. Exiting without Close loses nothing that
-// was committed. Close does nothing if the cluster is in memory or already closed. It returns
-// ErrUnavailable if it meets an I/O error, or if one has left a node down.
+// Close stops the cluster, and unlocks its data folder if it has one. Open transactions are
+// aborted. Waiting and later operations fail with ErrUnavailable, or with ErrOutcomeUnknown if they
+// may have committed. Exiting without Close loses nothing that was committed to a folder. Close
+// does nothing if the cluster is already closed. It returns ErrUnavailable if it meets an I/O
+// error, or if one has left a node down.
 func (c *Cluster) Close() error {
 	defer lock(c).Unlock()
-	if stateOf(c).dir == nil || worldOf(c).IsClosed() {
+	switch {
+	case worldOf(c).IsClosed():
 		return nil
+	case stateOf(c).dir == nil:
+		return c.stop()
 	}
 	return cmp.Or(c.stop(), stateOf(c).dir.Close())
 }
@@ -119,8 +123,10 @@ func (c *Cluster) stop() error {
 	schedOf(c).Settle(nil)
 	err := worldOf(c).Close(clientsOf(c).LastTxnID())
 	schedOf(c).Settle(nil)
-	stateOf(c).dir.CloseDisks()
-	stateOf(c).mu.CloseFiles()
+	if stateOf(c).dir != nil {
+		stateOf(c).dir.CloseDisks()
+		stateOf(c).mu.CloseFiles()
+	}
 	return err
 }
 

@@ -71,3 +71,18 @@ func (t Tooling) PreparedDeletions() map[uint64][]string {
 	})
 	return keys
 }
+
+// StoredClock returns the virtual time that a recovered cluster had reached, and the argument of
+// the last [Tooling.RestartClock]. After a crash, the time may be too early.
+func (t Tooling) StoredClock() (elapsed int64, deadlines map[uint64]int64) {
+	defer lock(t.cluster).Unlock()
+	clock := worldOf(t.cluster).StoredClock()
+	return int64(clock.Elapsed), clock.Deadlines
+}
+
+// RestartClock stores deadlines in the virtual time of this run, by the commit timestamps of the
+// values that they belong to. The next [Tooling.StoredClock] counts from the start of this run.
+func (t Tooling) RestartClock(deadlines map[uint64]int64) {
+	defer lock(t.cluster).Unlock()
+	worldOf(t.cluster).RestartClock(deadlines)
+}

@@ -38,14 +38,14 @@
 //
 // Blocked callers do not advance virtual time, except to the expiry of a Percolator lock. If only a
 // timeout can end the wait, because a message was lost or the lock holder's coordinator is down,
-// they block until another caller advances time (Heal, Recover, Advance) or their context ends
-// (BeginContext).
+// they block until another caller advances time (Heal, Recover, Advance) or closes the cluster, or
+// their context ends (BeginContext).
 //
 // # Time
 //
 // All time is virtual, so a latency, a sync or a timeout takes no real time. No result depends
 // on a clock. With one caller, the same options, seed and operations produce the same trace,
-// byte for byte.
+// byte for byte. The rollback at the end of a context counts as another caller.
 //
 // # Data folder
 //

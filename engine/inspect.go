@@ -3,6 +3,7 @@ package engine
 import (
 	"time"
 
+	"conclave/engine/internal/base"
 	"conclave/engine/internal/inspect"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/tooling"
@@ -115,6 +116,13 @@ func (t Tooling) TraceOfKinds(
 func (t Tooling) FindClientEvent(n int, matches func(*TraceView) bool) *TraceView {
 	defer lock(t.cluster).Unlock()
 	return inspect.FindClientEvent(schedOf(t.cluster), n, matches)
+}
+
+// NumHolds counts the locks of a transaction in the available ranges, and the ranges with its
+// intents. The count falls whenever the transaction releases a key.
+func (t Tooling) NumHolds(txn uint64) int {
+	defer lock(t.cluster).Unlock()
+	return inspect.NumHolds(schedOf(t.cluster), base.TxnID(txn))
 }
 
 // IsUnlocked reports whether the range of key is available, and has no lock or intent on key.

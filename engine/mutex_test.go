@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/client"
 	"conclave/engine/internal/mutex"
 	"conclave/engine/internal/sim"
 	"conclave/engine/view"
@@ -88,7 +89,9 @@ func (d *randomDriver) begin() {
 	if d.log("begin", o, err); err == nil {
 		if d.alwaysLock {
 			// A transaction with a context always takes the mutex.
-			txnOf(txn).SetContext(context.Background())
+			txnOf(txn).SetContext(&client.Context{
+				Source: context.Background(), Stop: func() bool { return true },
+			})
 		}
 		d.txns = append(d.txns, txn)
 	}

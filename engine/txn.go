@@ -35,11 +35,12 @@ func (c *Cluster) Begin(o TxnOptions) (*Txn, error) {
 	return (*Txn)(t.Handle()), err
 }
 
-// BeginContext is like Begin, but bounds the transaction's waits. Once ctx has ended, the waiting
-// method, or the next one called, rolls the transaction back and returns ErrCanceled. The error
-// names the key and its holder, and errors.Is also matches the context's error. A Commit that is
-// too far along to be rolled back returns its own result, which may be ErrOutcomeUnknown, or
-// under NoProtocol ErrTxnAborted with the nodes that have committed their part.
+// BeginContext is like Begin, but the transaction is rolled back when ctx ends, as in database/sql,
+// unless it is prepared or committing. The waiting method, or the next one called, returns
+// ErrCanceled; Rollback returns nil. The error names the key and its holder, and errors.Is also
+// matches the context's error. A waiting Commit is rolled back too. If it is too far along for
+// that, it returns its own result, which may be ErrOutcomeUnknown, or under NoProtocol
+// ErrTxnAborted with the nodes that have committed their part.
 func (c *Cluster) BeginContext(ctx context.Context, o TxnOptions) (*Txn, error) {
 	t, err := stateOf(c).mu.BeginContext(ctx, (*client.Options)(&o))
 	return (*Txn)(t.Handle()), err

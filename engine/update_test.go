@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -281,7 +282,8 @@ func TestCanceledUpdateReportsPartialCommit(t *testing.T) {
 	h.must(h.begin(TxnOptions{}).Lock("z"))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	err := h.Update(cancelOnWait{ctx, cancel}, increment(new(int), "a", "z"))
+	impatient := &cancelOnWait{Context: ctx, cancel: cancel}
+	err := h.Update(impatient, impatient.arm(increment(new(int), "a", "z")))
 	if !errors.Is(err, ErrTxnAborted) || !strings.Contains(err.Error(), "n1 committed") || h.value("a") != "1" {
 		t.Errorf("a is %q: %v", h.value("a"), err)
 	}
@@ -444,10 +446,12 @@ func (c *stressClient) transfer(id int) (tr stressTransfer) {
 			panic(r)
 		}
 	}()
-	if c.random.IntN(4) == 0 {
-		ctx = cancelOnWait{ctx, cancel}
-	}
 	fn := func(x *Txn) error { return c.write(x, &tr, cancel) }
+	if c.random.IntN(4) == 0 {
+		impatient := &cancelOnWait{Context: ctx, cancel: cancel}
+		ctx = impatient
+		fn = impatient.arm(fn)
+	}
 	if c.random.IntN(3) > 0 {
 		tr.err = c.Update(ctx, fn)
 		if tr.err != nil && strings.Contains(tr.err.Error(), "is draining, and takes nothing new") {
@@ -459,15 +463,26 @@ func (c *stressClient) transfer(id int) (tr stressTransfer) {
 	return tr
 }
 
-// cancelOnWait is a context that ends when a caller first waits for it.
+// cancelOnWait is a context that ends when a caller first waits for it, once a function of arm has run.
 type cancelOnWait struct {
 	context.Context
-	cancel func()
+	cancel  func()
+	isArmed atomic.Bool
 }
 
-func (c cancelOnWait) Done() <-chan struct{} {
-	c.cancel()
+func (c *cancelOnWait) Done() <-chan struct{} {
+	if c.isArmed.Load() {
+		c.cancel()
+	}
 	return c.Context.Done()
+}
+
+// arm wraps the function of a transaction. The context must outlast Begin, which calls Done too.
+func (c *cancelOnWait) arm(fn func(*Txn) error) func(*Txn) error {
+	return func(x *Txn) error {
+		c.isArmed.Store(true)
+		return fn(x)
+	}
 }
 
 // runOnce runs fn in a transaction with options that Update does not offer.

@@ -228,7 +228,6 @@ var evidenceCheckers = map[string]func(r *checkedRun) string{
 
 func (loss evidenceLoss) newRun(t *testing.T, script string) *checkedRun {
 	r := &checkedRun{t: t, dir: t.TempDir(), isProgram: loss.isProgram, lacksCheck: loss.lacksCheck}
-	// A submission to grade cannot read a .kv file.
 	r.write("partial.txt", strings.Split(partialCommit, " / ")...)
 	r.setScript(script)
 	return r
@@ -277,7 +276,7 @@ func (r *checkedRun) checkSavedHistory() string {
 
 func (r *checkedRun) grade() string {
 	r.write("rubric.kv", "# submission", "# task (1 point): correct", "CHECK => CHECK PASS")
-	return r.conclave("grade", "--rubric", "rubric.kv", "--timeout", "5m", "run.kv")
+	return r.conclave("grade", "--rubric", "rubric.kv", "--allow", "partial.txt", "--timeout", "5m", "run.kv")
 }
 
 // load schedules the statements during a workload, without their expectations. A node stays down until

@@ -9,6 +9,7 @@ import (
 
 	"conclave/internal/server/console"
 	"conclave/internal/server/database"
+	"conclave/internal/server/peer"
 	"conclave/internal/server/pgwire"
 	"conclave/repl"
 	"conclave/repl/lang"
@@ -63,9 +64,14 @@ func openEmbedded(o *repl.Options, opts Options, address *net.TCPAddr) (*instanc
 func securityConfig(o *repl.Options, opts Options) (config pgwire.Config, err error) {
 	config.Password, _ = o.LookupEnv(passwordVariable)
 	config.AdminPassword, _ = o.LookupEnv(adminPasswordVariable)
+	// Only its owner can read a data folder, and the server must not open it to other users.
+	config.IsOwnerOnly = o.Data != "" && peer.IsSupported()
 	switch {
 	case config.AdminPassword != "" && config.Password == "":
 		return config, fmt.Errorf("%s needs %s too", adminPasswordVariable, passwordVariable)
+	case config.AdminPassword != "" && config.AdminPassword == config.Password:
+		return config, fmt.Errorf("%s equals %s, so every user could log in as admin: change one of them",
+			adminPasswordVariable, passwordVariable)
 	case (opts.TLSCert == "") != (opts.TLSKey == ""):
 		return config, errors.New("TLS needs both --tls-cert and --tls-key")
 	case opts.TLSCert == "":

@@ -16,6 +16,7 @@ import (
 	"conclave/repl/grade/class"
 	"conclave/repl/grade/gradebook"
 	"conclave/repl/lang"
+	"conclave/repl/session"
 	"conclave/util/text/bytesize"
 	"conclave/util/text/flagvalue"
 )
@@ -28,6 +29,7 @@ type gradeFlags struct {
 	gradescope      bool
 	timeout         time.Duration
 	memory          int
+	allowed         []string
 	files           *class.Reader // set by run
 }
 
@@ -44,10 +46,9 @@ one row for each student. Each script runs on a fresh cluster, at the marker:
   # submission
   # task (3 points): both doctors are off call
   SCAN => alice=off bob=off
-
 An error costs only its line. A task earns its points if all its expectations
-hold. A submission writes no file, reads only in its own folder, and cannot use
-RESET, CLUSTER, BACK, LESSON or SET history. Past a limit it scores 0.
+hold. A submission reads only its own files and the set-up's, writes none, and
+cannot use RESET, CLUSTER, BACK, LESSON or SET history. At a limit it scores 0.
 --roster takes the gradebook of Moodle, Canvas, Blackboard or Brightspace, or a
 list, and backs it up. --verify expects all points only in DIR/right.`,
 		Tail: `Exit code: 0 all were graded, whatever the scores; 1 some could not be read or
@@ -62,11 +63,21 @@ entered, or --verify has failed; 2 bad rubric, roster or usage.`,
 			f.BoolVar(&g.details, "details", false, "list errors and failed tasks (default for one file)")
 			f.BoolVar(&g.events, "events", false, "list the events that a rubric's EVENT can match")
 			f.StringVar(&g.verify, "verify", "", "test the rubric on `DIR`/right and DIR/wrong")
+			f.Func("allow", "let every submission read `FILE`; may be repeated", g.allow)
 			f.Func("timeout", "processor `TIME` of each submission (default 10s)", flagvalue.Duration(&g.timeout))
 			f.Func("memory", "let each submission use `SIZE` of memory (512MB)", g.setMemory)
 		},
 		Run: g.run,
 	}
+}
+
+func (g *gradeFlags) allow(file string) error {
+	file = session.AtHome(file)
+	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
+		return errors.New("takes a file that exists")
+	}
+	g.allowed = append(g.allowed, file)
+	return nil
 }
 
 func (g *gradeFlags) setMemory(v string) error {
@@ -202,8 +213,8 @@ func (g *gradeFlags) grade(o *repl.Options, rubric *grade.Rubric, submissions []
 	format grade.Format) (grades []gradebook.Grade, code int) {
 	grader := grade.Grader{
 		Rubric: rubric, Cluster: o.Config(), Timeout: g.timeout, Memory: g.memory, Events: g.events,
-		Files: g.files,
-		Args:  []string{"grade"},
+		Files: g.files, Allowed: g.allowed,
+		Args: []string{"grade"},
 	}
 	header, done := format.Header(), 0
 	err := grader.Run(submissions, func(r grade.Result) bool {

@@ -24,6 +24,7 @@ type Submission struct {
 	Student class.Identity
 	Path    string   // the student's file or folder
 	Scripts []string // the one with the best score counts
+	Files   []string // all that the student has handed in, which the scripts may read
 	Problem string   // why there is no script to grade, or ""
 
 	isUnreadable bool // Problem is not the student's fault
@@ -174,7 +175,6 @@ func (sel *selector) scripts(files []class.File) (scripts []string) {
 // submission collects the scripts of all attempts of a student.
 func (sel *selector) submission(student *class.Student) Submission {
 	s := Submission{Student: student.Identity, Path: student.Path}
-	var files []string
 	for _, attempt := range student.Attempts {
 		if scripts := sel.scripts(attempt.Files); len(scripts) > maxScripts {
 			s.Problem = fmt.Sprintf("there are %d scripts, and the limit is %d", len(scripts), maxScripts)
@@ -183,7 +183,7 @@ func (sel *selector) submission(student *class.Student) Submission {
 			s.Scripts = append(s.Scripts, scripts...)
 		}
 		for _, f := range attempt.Files {
-			files = append(files, f.Path)
+			s.Files = append(s.Files, f.Path)
 			if f.Err != nil && !s.isUnreadable {
 				s.Problem = fmt.Sprintf("cannot read %s: %v", filepath.Base(f.Path), paths.Cause(f.Err))
 				s.isUnreadable = errors.As(f.Err, new(*fs.PathError))
@@ -197,12 +197,12 @@ func (sel *selector) submission(student *class.Student) Submission {
 	case len(s.Scripts) > 0:
 		s.Problem = ""
 	case s.Problem != "":
-	case len(files) == 0:
+	case len(s.Files) == 0:
 		s.Problem = "there is no file"
-	case slices.ContainsFunc(files, isScript), slices.ContainsFunc(files, isText):
+	case slices.ContainsFunc(s.Files, isScript), slices.ContainsFunc(s.Files, isText):
 		s.Problem = "the only script is a copy of the rubric"
 	default:
-		s.Problem = "there is no .kv or .txt file, only " + listNames(s.Path, files)
+		s.Problem = "there is no .kv or .txt file, only " + listNames(s.Path, s.Files)
 	}
 	return s
 }

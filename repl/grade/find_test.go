@@ -118,7 +118,7 @@ func TestDocumentInStudentsFolderIsNoStudent(t *testing.T) {
 
 // After the listing, the bytes of an inner archive are wiped. A reader that opened it again would fail.
 func TestEachArchiveIsOpenedOnce(t *testing.T) {
-	section := zipped(t, "a.kv", "IMPORT a.csv", "b.kv", "PUT a 1", "a.csv", "a,1")
+	section := zipped(t, "a/a.kv", "IMPORT a.csv", "b.kv", "PUT a 1", "c.kv", "", "a/a.csv", "a,1")
 	src := zipped(t, "1.zip", section, "2.zip", section)
 	file := writeFile(t, filepath.Join(t.TempDir(), "c.zip"), src)
 	g := newGrader(t, smallRubric)
@@ -180,19 +180,18 @@ func TestSubmissionInArchiveReadsOnlyItsOwnFiles(t *testing.T) {
 	r := parse(t, "# submission\n# task (1 point): x\nGET a => 1")
 	for line, want := range map[string]string{
 		"IMPORT data/own.csv":    "",
-		"IMPORT ../bob/data.csv": errOutside.Error(),
-		"SOURCE other.kv":        errPrivate.Error(),
-		"SOURCE other.txt":       errPrivate.Error(),
-		"IMPORT cy/data.csv":     errForeign.Error(),
-		"IMPORT di.zip/data.csv": errForeign.Error(),
-		"IMPORT none.csv":        "not exist",
+		"IMPORT ../bob/data.csv": errNotAllowed.Error(),
+		"SOURCE other.kv":        errNotAllowed.Error(),
+		"SOURCE other.txt":       errNotAllowed.Error(),
+		"IMPORT cy/data.csv":     errNotAllowed.Error(),
+		"IMPORT di.zip/data.csv": errNotAllowed.Error(),
+		"IMPORT none.csv":        errNotAllowed.Error(),
 	} {
 		file := writeFile(t, filepath.Join(t.TempDir(), "class.zip"), zipped(t, "hw.zip", zipped(t,
 			"ann/me.kv", line, "ann/data/own.csv", "a,1", "bob/data.csv", "a,1", "ann/other.kv", "PUT a 1",
 			"ann/other.txt", "PUT a 1", "ann/cy/cy.kv", "", "ann/cy/data.csv", "a,1",
 			"ann/di.zip", zipped(t, "data.csv", "a,1"))))
-		reader := newReader(t, filepath.Join(file, "hw.zip/ann/other.txt"))
-		got := r.gradeFile(session.Config{}, filepath.Join(file, "hw.zip/ann/me.kv"), reader)
+		got := r.gradeFile(session.Config{}, newPolicy(t, filepath.Join(file, "hw.zip/ann/me.kv"), "data/own.csv"))
 		if (got.Score == 1) != (want == "") || !strings.Contains(strings.Join(got.Errors, ""), want) {
 			t.Errorf("%s: %+v", line, got)
 		}

@@ -26,24 +26,28 @@ func parse(t *testing.T, src string) *Rubric {
 	return r
 }
 
-// gradeText grades a submission in dir, in this process.
-func gradeText(t *testing.T, r *Rubric, dir, text string, private ...string) Result {
+// gradeText grades a submission in dir, in this process. own names the student's other files in dir.
+func gradeText(t *testing.T, r *Rubric, dir, text string, own ...string) Result {
 	t.Helper()
 	config := session.Config{Compare: compare.Scripts}
-	return r.gradeFile(config, writeFile(t, filepath.Join(dir, "me.kv"), text), newReader(t, private...))
+	return r.gradeFile(config, newPolicy(t, writeFile(t, filepath.Join(dir, "me.kv"), text), own...))
 }
 
 // gradeFile does the work of both the parent and a worker.
-func (r *Rubric) gradeFile(config session.Config, file string, reader *submissionReader) Result {
-	src, policy, err := reader.read(file)
+func (r *Rubric) gradeFile(config session.Config, policy readPolicy) Result {
+	src, err := policy.read(policy.script)
 	if err != nil {
-		return r.unreadable(file, err)
+		return r.unreadable(policy.script, err)
 	}
-	return r.gradeScript(config, delivery{Path: file, Contents: src}, policy.readFile)
+	return r.gradeScript(config, delivery{Path: policy.script, Contents: src}, policy.readFile)
 }
 
-func newReader(t *testing.T, private ...string) *submissionReader {
-	return newSubmissionReader(findOptions(t).Reader, private...)
+func newPolicy(t *testing.T, script string, own ...string) readPolicy {
+	policy := readPolicy{files: findOptions(t).Reader, script: script}
+	for _, name := range own {
+		policy.own = append(policy.own, filepath.Join(filepath.Dir(script), name))
+	}
+	return policy
 }
 
 func TestExercises(t *testing.T) {
@@ -214,8 +218,9 @@ func TestSubmissionFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := parse(t, "# submission\n# task (1 point): x\nGET a => 1")
+	own := []string{"own.txt", "sub/own.txt", "out.txt", "kv.txt", "up"}
 	for _, line := range []string{"SOURCE own.txt", "SOURCE sub/own.txt"} {
-		if got := gradeText(t, r, dir, line, rubric); got.Score != 1 {
+		if got := gradeText(t, r, dir, line, own...); got.Score != 1 {
 			t.Errorf("%s: %+v", line, got)
 		}
 	}
@@ -228,7 +233,7 @@ func TestSubmissionFiles(t *testing.T) {
 		"IMPORT other.KV", "COMPARE other.KV", "SAVE " + quoted, "SAVE HISTORY " + quoted,
 		"PUT b 1; DIAGRAM TO " + quoted,
 	} {
-		got := gradeText(t, r, dir, line, rubric)
+		got := gradeText(t, r, dir, line, own...)
 		if got.Score != 0 || got.NumErrors != 1 || !strings.Contains(got.Errors[0], ": IO: ") {
 			t.Errorf("%s: %+v", line, got)
 		}
@@ -236,7 +241,7 @@ func TestSubmissionFiles(t *testing.T) {
 	if _, err := os.Stat(written); err == nil {
 		t.Error("a submission has written a file")
 	}
-	if got := r.gradeFile(session.Config{}, filepath.Join(dir, "link.kv"), newReader(t)); got.Score != 0 {
+	if got := r.gradeFile(session.Config{}, newPolicy(t, filepath.Join(dir, "link.kv"))); got.Score != 0 {
 		t.Errorf("a symbolic link: %+v", got)
 	}
 }

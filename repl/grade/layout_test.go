@@ -122,10 +122,10 @@ func TestNamesInArchives(t *testing.T) {
 
 func TestSubmissionCannotReadClassmatesUpload(t *testing.T) {
 	dir := t.TempDir()
-	for file, want := range map[string]float64{"doe_1_901_a.csv": 1, "roe_2_902_a.csv": 0, "shared.csv": 1} {
+	for file, want := range map[string]float64{"doe_1_901_a.csv": 1, "roe_2_902_a.csv": 0, "grades.csv": 0} {
 		writeFile(t, filepath.Join(dir, file), "a,1")
 		script := writeFile(t, filepath.Join(dir, "doe_1_900_a.kv"), "IMPORT "+file)
-		if got := parse(t, smallRubric).gradeFile(session.Config{}, script, newReader(t)); got.Score != want {
+		if got := parse(t, smallRubric).gradeFile(session.Config{}, newPolicy(t, script)); got.Score != want {
 			t.Errorf("%s: %+v", file, got)
 		}
 	}
@@ -141,12 +141,12 @@ func TestSubmissionReadsItsRenamedFile(t *testing.T) {
 		{"doe_1_900_a.kv", "doe_2_901_data.csv", 0},
 		{attempt + "0_a.kv", attempt + "0_data.csv", 1}, {attempt + "0_a.kv", attempt + "1_data.csv", 0},
 	} {
-		dir, reader := t.TempDir(), newReader(t)
+		dir := t.TempDir()
 		writeFile(t, filepath.Join(dir, c.script), "IMPORT data.csv")
 		writeFile(t, filepath.Join(dir, c.data), "a,1")
 		archive := writeFile(t, filepath.Join(dir, "c.zip"), zipped(t, c.script, "IMPORT data.csv", c.data, "a,1"))
 		for _, folder := range []string{dir, archive} {
-			if got := parse(t, smallRubric).gradeFile(session.Config{}, filepath.Join(folder, c.script), reader); got.Score != c.want {
+			if got := parse(t, smallRubric).gradeFile(session.Config{}, newPolicy(t, filepath.Join(folder, c.script))); got.Score != c.want {
 				t.Errorf("%s: %+v", c.data, got)
 			}
 		}

@@ -1,8 +1,6 @@
 package grade
 
 import (
-	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -53,7 +51,7 @@ func TestRelativeFolderIsConfined(t *testing.T) {
 	writeFile(t, "secret.csv", "a,1")
 	inside, _ := filepath.Abs(writeFile(t, "ann/own.csv", "a,1"))
 	for path, want := range map[string]float64{"own.csv": 1, inside: 1, "../secret.csv": 0} {
-		if got := gradeText(t, r, "ann", `IMPORT "`+filepath.ToSlash(path)+`"`); got.Score != want {
+		if got := gradeText(t, r, "ann", `IMPORT "`+filepath.ToSlash(path)+`"`, "own.csv"); got.Score != want {
 			t.Errorf("%s: %+v", path, got)
 		}
 	}
@@ -95,20 +93,6 @@ func TestFindListsUnreadableFolder(t *testing.T) {
 	}
 	if found, _, err := Find([]string{dir}, &Rubric{}, findOptions(t)); len(found) != 1 || !found[0].isUnreadable {
 		t.Errorf("%+v, %v", found, err)
-	}
-}
-
-func TestDeletedFolderGivesNoAccess(t *testing.T) {
-	dir := t.TempDir()
-	t.Chdir(dir)
-	if err := os.Remove(dir); err != nil {
-		t.Skip(err)
-	}
-	if path, err := realPath("."); err == nil {
-		t.Errorf("the working directory is %s", path)
-	}
-	if _, err := relativePath(dir, filepath.Dir(dir), realPath); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("got %v", err)
 	}
 }
 

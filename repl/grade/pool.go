@@ -47,6 +47,7 @@ type Grader struct {
 	Memory  int            // in MiB
 	Events  bool           // each Result includes the event log
 	Files   *class.Reader  // that has listed the submissions
+	Allowed []string       // the files that every submission may read
 	Args    []string       // the arguments that make this program call Work if IsWorker
 }
 
@@ -54,11 +55,6 @@ type Grader struct {
 // early if report returns false. If the rubric's set-up fails, it grades nothing and returns that
 // error.
 func (g *Grader) Run(submissions []Submission, report func(Result) bool) error {
-	private := []string{g.Rubric.File}
-	for _, s := range submissions {
-		private = append(private, s.Scripts...)
-	}
-	reader := newSubmissionReader(g.Files, private...)
 	first, err := g.startWorker()
 	if err != nil {
 		return err
@@ -76,7 +72,7 @@ func (g *Grader) Run(submissions []Submission, report func(Result) bool) error {
 		running.Go(func() {
 			for i := next.Add(1) - 1; i < int64(len(submissions)); i = next.Add(1) - 1 {
 				var result Result
-				result, w = g.gradeBest(w, reader, submissions[i])
+				result, w = g.gradeBest(w, submissions[i])
 				results[i] <- result
 			}
 			w.stop()
@@ -93,13 +89,13 @@ func (g *Grader) Run(submissions []Submission, report func(Result) bool) error {
 }
 
 // gradeBest grades each script of a submission like gradeOn, and returns the best result.
-func (g *Grader) gradeBest(w *worker, reader *submissionReader, s Submission) (best Result, _ *worker) {
+func (g *Grader) gradeBest(w *worker, s Submission) (best Result, _ *worker) {
 	best = g.Rubric.zeroScore(s.Path, s.Problem)
 	best.Ungraded = s.isUnreadable
 	limit := ""
 	for i, file := range s.Scripts {
 		var result Result
-		result, w = g.gradeOn(w, reader, file)
+		result, w = g.gradeOn(w, readPolicy{files: g.Files, script: file, own: s.Files})
 		if result.Ungraded { // it might have been the best
 			return result, w
 		}
@@ -117,10 +113,11 @@ func (g *Grader) gradeBest(w *worker, reader *submissionReader, s Submission) (b
 	return best, w
 }
 
-// gradeOn grades a file on w, or on a new worker if w is nil. It also returns the worker for the
+// gradeOn grades the script of a policy on w, or on a new worker if w is nil. It also returns the worker for the
 // next file, which is nil if this one has died.
-func (g *Grader) gradeOn(w *worker, reader *submissionReader, file string) (result Result, _ *worker) {
-	src, policy, err := reader.read(file)
+func (g *Grader) gradeOn(w *worker, policy readPolicy) (result Result, _ *worker) {
+	file := policy.script
+	src, err := policy.read(file)
 	if err != nil {
 		return g.Rubric.unreadable(file, err), w
 	}
@@ -200,6 +197,7 @@ func (g *Grader) startWorker() (*worker, error) {
 		RubricFile: g.Rubric.File, RubricSource: g.Rubric.Source, Timeout: g.Timeout,
 		Memory: uint64(g.Memory) << 20, Nodes: g.Cluster.Nodes, Replicas: g.Cluster.Replicas,
 		Seed: g.Cluster.Seed, Splits: g.Cluster.Splits, Sites: g.Cluster.Sites, Events: g.Events,
+		Allowed: g.Allowed,
 	}
 	var setupErr string
 	exchange := func() error { return w.send(job, &setupErr) }

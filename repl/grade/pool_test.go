@@ -86,7 +86,7 @@ func TestWorkersThatFail(t *testing.T) {
 		"fatal error: out of memory": "memory limit: the system has no more",
 	} {
 		g.Args = []string{"crash-at-submission", stderr}
-		if got, next := g.gradeOn(nil, newReader(t), file); got.Reason != want || got.Ungraded ||
+		if got, next := g.gradeOn(nil, newPolicy(t, file)); got.Reason != want || got.Ungraded ||
 			next != nil {
 			t.Errorf("%q: %+v", stderr, got)
 		}
@@ -95,7 +95,7 @@ func TestWorkersThatFail(t *testing.T) {
 	// A worker that does not start is not the student's fault.
 	g.Args = []string{"worker"}
 	g.Rubric.Source = []byte("no rubric")
-	if got, _ := g.gradeOn(nil, newReader(t), file); !got.Ungraded ||
+	if got, _ := g.gradeOn(nil, newPolicy(t, file)); !got.Ungraded ||
 		!strings.Contains(got.Reason, "r.kv:1") {
 		t.Errorf("%+v", got)
 	}

@@ -171,7 +171,7 @@ func TestUnreadableSubmissions(t *testing.T) {
 		t.Fatal(err)
 	}
 	for file, isUngraded := range map[string]bool{large: false, filepath.Join(dir, "none.kv"): true} {
-		got := r.gradeFile(session.Config{}, file, newReader(t))
+		got := r.gradeFile(session.Config{}, newPolicy(t, file))
 		if got.Score != 0 || got.Reason == "" || got.Ungraded != isUngraded {
 			t.Errorf("%s: %+v", file, got)
 		}

@@ -137,6 +137,9 @@ func (g csvFormat) Row(res Result) string {
 	for i := range res.Tasks {
 		points = append(points, g.rubric.earned(res, i))
 	}
+	if res.Ungraded {
+		return gradebook.UngradedCSVRow(res.File, g.rubric.MaxScore(), len(points), res.note())
+	}
 	return gradebook.CSVRow(res.File, res.Score, g.rubric.MaxScore(), points, res.note())
 }
 

@@ -2,12 +2,12 @@ package grade
 
 import (
 	"errors"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"conclave/repl/grade/class"
 	"conclave/repl/session"
 	"conclave/util/testutil/testsize"
 )
@@ -42,7 +42,7 @@ bob          1    0    1/1.5  3 errors
 		render(Table(r, nil, true)):  table,
 		render(Table(r, nil, false)): strings.Replace(table, details, "", 1),
 		render(CSV(r)): "file,score,max_score,a<b,c,note\nann,1.5,1.5,1,0.5,\n" +
-			"bob,1,1.5,1,0,3 errors\neve\\n,0,1.5,0,0,not graded: why\n",
+			"bob,1,1.5,1,0,3 errors\neve\\n,,1.5,,,not graded: why\n",
 	} {
 		if got != want {
 			t.Errorf("got:\n%swant:\n%s", got, want)
@@ -164,10 +164,10 @@ func TestReasonsForRefusingFiles(t *testing.T) {
 		writeFile(t, name, "")
 	}
 	for path, want := range map[string]error{
-		"me/own": nil, "secret": errOutside, "none": errOutside,
-		"me/none": os.ErrNotExist, "me/bob/b.kv": errPrivate, "me/bob/deep/data": errForeign,
+		"me/own": nil, "secret": errNotAllowed, "none": errNotAllowed,
+		"me/none": errNotAllowed, "me/bob/b.kv": errNotAllowed, "me/bob/deep/data": errNotAllowed,
 	} {
-		if _, err := (readPolicy{submissionReader: newReader(t), folder: "me"}).readFile(path); !errors.Is(err, want) {
+		if _, err := newPolicy(t, "me/me.kv", "own").readFile(path); !errors.Is(err, want) {
 			t.Errorf("%s: got %v, want %v", path, err, want)
 		}
 	}
@@ -175,12 +175,12 @@ func TestReasonsForRefusingFiles(t *testing.T) {
 	reasons := map[string]string{"none": "no such file"}
 	if testsize.TrySymlink(t, "../secret", "me/link") {
 		reasons["me/link"] = "it is a symbolic link"
-		if _, err := (readPolicy{submissionReader: newReader(t), folder: "me"}).readFile("me/link"); !errors.Is(err, errOutside) {
+		if _, err := newPolicy(t, "me/me.kv", "link").readFile("me/link"); !errors.Is(err, class.ErrSymlink) {
 			t.Errorf("a link out of the folder: %v", err)
 		}
 	}
 	for path, want := range reasons {
-		got := r.gradeFile(session.Config{}, path, newReader(t))
+		got := r.gradeFile(session.Config{}, newPolicy(t, path))
 		if !strings.HasPrefix(got.Reason, "cannot read it: "+want) ||
 			got.Ungraded == (path == "me/link") {
 			t.Errorf("%s: %+v", path, got)

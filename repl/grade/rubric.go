@@ -37,6 +37,7 @@ type Rubric struct {
 
 	// listsEvents makes each Result include the event log.
 	listsEvents bool
+	allowed     sharedFiles // by --allow
 }
 
 // Task is a part of a rubric that earns its points if all of its expectations hold.

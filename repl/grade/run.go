@@ -81,6 +81,7 @@ type attempt struct {
 	config   session.Config
 	sess     *session.Sessions
 	readFile func(string) ([]byte, error) // the rubric's access to files, or the submission's
+	shared   sharedFiles
 	result   Result
 	log      *eventLog // nil unless the rubric needs it
 
@@ -96,7 +97,8 @@ type lineError struct {
 
 // start prepares the run of a submission.
 func (r *Rubric) start(config session.Config) (a *attempt, err error) {
-	a = &attempt{rubric: r, config: config, readFile: session.ReadScript, lastError: map[string]int{}}
+	a = &attempt{rubric: r, config: config, shared: slices.Clone(r.allowed), lastError: map[string]int{}}
+	a.readFile = a.shared.readAndAdd
 	config.ReadFile = func(path string) ([]byte, error) { return a.readFile(path) }
 	config.WriteFile = func(string, []byte) error {
 		return errors.New("no file is written during grading")
@@ -135,7 +137,8 @@ func (r *Rubric) runSetup(config session.Config, log *eventLog) (*session.Sessio
 
 // grade runs the submission src, which reads files through readFile, and then the tasks.
 func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, error)) Result {
-	a.result.File, a.readFile = file, readFile
+	a.result.File = file
+	a.readFile = a.shared.after(readFile)
 	a.sess.Tooling().Sandbox(func() {
 		a.runSubmission(textfile.Decode(src))
 		if a.log != nil {

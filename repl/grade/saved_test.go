@@ -21,7 +21,7 @@ func TestSavedRefusalHasNoEffect(t *testing.T) {
 		script = savedHeader + script + "\nTRACE => ROWS 1"
 		writeFile(t, filepath.Join(dir, "saved.sql"), script)
 		for _, submission := range []string{script, "SOURCE saved.sql"} {
-			if got := gradeText(t, r, dir, submission); got.Score != 1 || got.NumErrors != 0 {
+			if got := gradeText(t, r, dir, submission, "saved.sql"); got.Score != 1 || got.NumErrors != 0 {
 				t.Errorf("%s\n%+v", submission, got)
 			}
 		}

@@ -39,6 +39,7 @@ type assignment struct {
 	Memory       uint64 // in bytes
 	Timeout      time.Duration
 	Events       bool
+	Allowed      []string
 
 	Nodes, Replicas int
 	Seed            uint64
@@ -97,6 +98,7 @@ func Work(config session.Config, in io.Reader, out io.Writer) error {
 	rubric, err := ParseRubric(job.RubricFile, job.RubricSource)
 	if err == nil {
 		rubric.listsEvents = job.Events
+		rubric.allowed = job.Allowed
 		limitTime(job.setupTimeout(), func() { _, err = rubric.start(config) })
 	}
 	if err != nil {

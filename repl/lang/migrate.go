@@ -110,6 +110,8 @@ type Migrator struct {
 	current string // the session of the latest USE
 	// hasSettingDefault is set once a run of format 1 has given a column a default that calls current_setting.
 	hasSettingDefault bool
+	// services has the names of the services that the run has declared.
+	services map[string]bool
 
 	// held has the lines that have not been returned. They begin with the oldest statement in waiting.
 	held []string
@@ -160,6 +162,9 @@ func (m *Migrator) migrate(line *string) {
 	} else if m.parser.isSaved {
 		for _, step := range formatSteps[m.format:] {
 			*line = step(*line)
+		}
+		if m.format <= 2 {
+			*line = m.skipBacklog(*line)
 		}
 	}
 	m.parser.keepsWholeLine = true
@@ -378,4 +383,25 @@ func markLegacyImport(line string) string {
 		return line
 	}
 	return head + " LEGACY" + rest
+}
+
+// savedWhen matches a WHEN up to its prefix, the name of the service within that, and the next keyword.
+var savedWhen = lazy.Regexp(`^((?:\S+: |AFTER \S+ )*WHEN (\S+) PREFIX (?:"(?:\\.|[^"\\])*"|\S+)) (RESUME|DO) `)
+
+// skipBacklog adds FROM NOW to a WHEN without RESUME that declares a service again. Up to format 2, such a service
+// ignored its stored offset.
+func (m *Migrator) skipBacklog(line string) string {
+	match := savedWhen().FindStringSubmatch(line)
+	if match == nil {
+		return line
+	}
+	head, name, keyword := match[1], match[2], match[3]
+	if m.services[name] && keyword == "DO" {
+		return head + " FROM NOW" + line[len(head):]
+	}
+	if m.services == nil {
+		m.services = map[string]bool{}
+	}
+	m.services[name] = true
+	return line
 }

@@ -23,6 +23,8 @@ func TestMigrate(t *testing.T) {
 			"SELECT omitted() => ERROR SYNTAX; " + say + "SELECT 1\nRUN\n\nGET a"},
 		{format1Header, "SELECT 1 => WAITING\nEXPECT 1\nEXPECT ERROR SYNTAX", "SELECT 1 => WAITING\nEXPECT 1\nEXPECT ERROR SYNTAX"},
 		{format1Header, "SELECT 1 => WAITING\nLOCKS", "SELECT 1 => WAITING\nLOCKS"},
+		{format1Header, "WHEN s PREFIX o DO PUT a 1\nWHEN s OFF\na: AFTER 1s WHEN s PREFIX \"o p\" DO PUT a 1",
+			"WHEN s PREFIX o DO PUT a 1\nWHEN s OFF\na: AFTER 1s WHEN s PREFIX \"o p\" FROM NOW DO PUT a 1"},
 		{format0Header, "SCAN for => a\u00a0b=1\nSAY a\u00a0b", "SCAN \"for\" => \"a\u00a0b\"=1\nSAY a\u00a0b"},
 	} {
 		want := SaveHeader("") + "\n" + c.want

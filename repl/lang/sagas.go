@@ -21,12 +21,13 @@ type (
 		Prefix string
 		Limit  Num `from:"1"`
 	}
-	// When is WHEN name PREFIX p [RESUME] DO writes [ELSE writes], or WHEN name OFF.
+	// When is WHEN name PREFIX p [RESUME | FROM NOW] DO writes [ELSE writes], or WHEN name OFF.
 	When struct {
 		Name, Prefix string
 		Do, Else     Writes
 		Off          bool
 		Resume       bool
+		FromNow      bool
 	}
 	Whens struct{} // WHENS
 	// KillClient is KILL session.
@@ -80,6 +81,10 @@ func (s When) read(c *cursor) Stmt {
 	}
 	s.Prefix = c.text(kindOfName["p"])
 	s.Resume = c.accept("RESUME")
+	s.FromNow = !s.Resume && c.accept("FROM")
+	if s.FromNow {
+		c.require("NOW")
+	}
 	c.require("DO")
 	s.Do = c.writes(true)
 	if c.accept("ELSE") {
@@ -95,6 +100,7 @@ func (s When) write(w *writer) {
 	}
 	w.emit(s.Name, "PREFIX", quoteInStatement(s.Prefix))
 	w.emitIf(s.Resume, kw("RESUME"))
+	w.emitIf(s.FromNow, kw("FROM"), kw("NOW"))
 	w.emit("DO", s.Do.String())
 	w.emitIf(s.Else != nil, kw("ELSE"), s.Else)
 }

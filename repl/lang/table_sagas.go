@@ -31,12 +31,12 @@ var sagaRows = []Row{
 		Text: "Shows the change feed: the committed writes in timestamp order, with old and new " +
 			"values. It stops before the first undecided transaction.",
 		Example: "PUT bob 1; PUT bob 2; CHANGES => old=1 new=2"},
-	{Form: "WHEN name PREFIX p [RESUME] DO writes [ELSE writes]\nWHEN name OFF", Stmt: When{},
+	{Form: "WHEN name PREFIX p [RESUME | FROM NOW] DO writes [ELSE writes]\nWHEN name OFF", Stmt: When{},
 		Text: "Starts a service that processes each later change under the prefix exactly once, " +
 			"if commits are atomic. In the writes, {key} (without the prefix), {value} and {old} are replaced by those of the " +
 			"change. If the writes fail, the ELSE writes run instead. The consumer offset is stored in " +
-			"the key when/NAME. With RESUME, the service stores its offset when it is first " +
-			"declared, and later continues from the stored offset, as after a restart with --data. " +
+			"the key when/NAME, with the first reaction or, with RESUME, at once. A service that has an " +
+			"offset continues from it, as after a restart with --data, unless it has FROM NOW. " +
 			"OFF removes the service.",
 		Example: "WHEN copy PREFIX in/ DO PUT out/{key} {value}\nPUT in/a 1; GET out/a => 1"},
 	{Form: "WHENS", Stmt: Whens{}, Does: Inspects,

@@ -1,6 +1,10 @@
 package session
 
-import "testing"
+import (
+	"testing"
+
+	"conclave/repl/lang"
+)
 
 func TestBacklogWarnings(t *testing.T) {
 	const (
@@ -12,9 +16,10 @@ func TestBacklogWarnings(t *testing.T) {
 		"no offset":         {"PUT o/1 30; " + plain, "", "8"},
 		"no backlog":        {ended + "PUT other 1; " + plain, "", "38"},
 		"resumed":           {ended + "PUT o/2 12; " + resume, "", "50"},
-		"skipped":           {ended + "PUT o/2 12; " + plain, "SKIPPED_BACKLOG", "50"},
-		"feed was down":     {ended + "PUT o/2 12; KILL n2; " + plain + "; RECOVER n2", "SKIPPED_BACKLOG", "50"},
-		"offset was down":   {ended + "PUT o/2 12; KILL n3; " + plain + "; RECOVER n3", "SKIPPED_BACKLOG", "50"},
+		"from now":          {ended + "PUT o/2 12; WHEN etl PREFIX o/ FROM NOW DO INCR total {value}", "", "38"},
+		"without RESUME":    {ended + "PUT o/2 12; " + plain, "", "50"},
+		"feed was down":     {ended + "PUT o/2 12; KILL n2; " + plain + "; RECOVER n2", "", "50"},
+		"offset was down":   {ended + "PUT o/2 12; KILL n3; " + plain + "; RECOVER n3", "", "50"},
 		"gc with no effect": {"SET gc on; " + ended + "PUT o/2 12; " + resume, "", "50"},
 		"gc of other keys":  {"SET gc on; " + ended + "PUT o/2 12; PUT p 1; PUT p 2; PUT p 3; " + resume, "", "50"},
 		"collected delete": {
@@ -32,20 +37,27 @@ func TestBacklogWarnings(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newOnEngine(t, Config{Policy: KeepGoing})
-			var codes, fix string
+			var codes string
 			for _, r := range exec(t, s, c.script) {
 				for _, w := range r.Warnings {
 					codes += w.Code
-					fix = w.Fix
 				}
 			}
 			if codes != c.code {
 				t.Errorf("the warnings are %q, want %q", codes, c.code)
 			}
-			if fix != "" {
-				checkRule(t, s, nil, fix)
-			}
 			checkRule(t, s, nil, "PUT o/3 8; GET total => "+c.total)
 		})
+	}
+}
+
+func TestLongLoadKeepsBacklog(t *testing.T) {
+	for _, fault := range []string{"NODES", "KILL n3"} {
+		s := newOnEngine(t, Config{})
+		checkRule(t, s, nil, resumeCounter+"; WHEN s OFF; PUT o/k 1; PUT o/k 2; DELETE o/k; "+fault)
+		l := startLoad(s, &callState{entry: -1}, parse(t, "LOAD read CLIENTS 1 KEYS 2 FOR 1ms")[0].Node.(lang.Load))
+		l.Begun = loadHistoryLimit + 1
+		l.limitMemory()
+		checkRule(t, s, nil, "PUT p 1; PUT p 2; PUT p 3; RECOVER ALL; "+plainCounter+"; GET m => 3")
 	}
 }

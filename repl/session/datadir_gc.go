@@ -48,7 +48,7 @@ func (g *folderGC) beforeStatement(s *Sessions, st lang.Stmt) bool {
 func (g *folderGC) afterSet(s *Sessions, call *callState) {
 	if hold, isHeld := s.jobs.OldestHold(); isHeld && s.settings.GC {
 		call.Note("unlike automatic gc, this may delete the changes after a stored offset, such as " +
-			lang.Quote(hold.Key) + ", once its service has ended or skipped them; SET gc off keeps them")
+			lang.Quote(hold.Key) + ", once its service has ended; SET gc off keeps them")
 	}
 	g.isExplicit = true
 	g.retainBacklogs(s)
@@ -121,12 +121,9 @@ func (t Tooling) ClosingGCNotice() string {
 }
 
 func gcNotice(hold background.Hold, path string, size int64) string {
-	advice := "WHEN %[1]s ... RESUME continues from it, and DELETE %[2]s releases it"
-	switch {
-	case hold.IsStopped:
+	advice := "WHEN %[1]s ... continues from it, and DELETE %[2]s releases it"
+	if hold.IsStopped {
 		advice = "RECOVER %[1]s continues from it, and WHEN %[1]s OFF; DELETE %[2]s releases it"
-	case hold.IsSkipped:
-		advice = "WHEN %[1]s OFF; WHEN %[1]s ... RESUME continues from it, and DELETE %[2]s releases it"
 	}
 	key := lang.Quote(hold.Key)
 	return fmt.Sprintf("the offset %s holds garbage collection back, and %s has %.1f MiB: %s; "+

@@ -58,20 +58,20 @@ func TestOffsetsHoldAutomaticGC(t *testing.T) {
 	}
 }
 
-func TestSkippedBacklogHoldsAutomaticGC(t *testing.T) {
+func TestBacklogWithoutResumeHoldsAutomaticGC(t *testing.T) {
 	const backlog = "PUT o/k 1; PUT o/k 2; DELETE o/k; "
 	for name, c := range map[string]struct {
 		before string
 		isHeld bool
 	}{
-		"skipped":             {backlog + plainCounter, true},
-		"skipped and stopped": {backlog + plainCounter + "; KILL s", true},
-		"offset is down":      {backlog + "KILL n3; " + plainCounter, true},
-		"feed was down":       {backlog + "KILL n2; " + plainCounter + "; RECOVER n2", true},
-		"overwritten":         {backlog + plainCounter + "; PUT o/new 1", false},
-		"deleted":             {backlog + plainCounter + "; DELETE when/s", false},
-		"no backlog":          {plainCounter, false},
-		"none, found late":    {"KILL n2; " + plainCounter + "; RECOVER n2", false},
+		"processed":        {backlog + plainCounter, false},
+		"stopped":          {plainCounter + "; KILL s; " + backlog + "NODES", true},
+		"offset is down":   {backlog + "KILL n3; " + plainCounter, true},
+		"feed was down":    {backlog + "KILL n2; " + plainCounter + "; RECOVER n2", false},
+		"overwritten":      {backlog + plainCounter + "; PUT o/new 1", false},
+		"deleted":          {backlog + plainCounter + "; DELETE when/s", false},
+		"no backlog":       {plainCounter, false},
+		"none, found late": {"KILL n2; " + plainCounter + "; RECOVER n2", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := openLargeFolder(t)
@@ -91,12 +91,12 @@ func TestGCNoticeAtClose(t *testing.T) {
 		"NODES":                        true,
 		"KILL n3":                      true,
 		"BEGIN; DELETE when/s":         true,
-		"PUT o/1 1; " + plainCounter:   true,
 		resumeCounter + "; KILL s":     true,
 		resumeCounter + "; WHEN s OFF": true,
 
-		resumeCounter: false,
-		plainCounter:  false,
+		resumeCounter:                false,
+		plainCounter:                 false,
+		"PUT o/1 1; " + plainCounter: false,
 		"PUT o/1 1; " + plainCounter + "; PUT o/2 1": false,
 		"SET latency 5ms; DELETE when/s":             false,
 		"SET gc on":                                  false,
@@ -105,7 +105,7 @@ func TestGCNoticeAtClose(t *testing.T) {
 		s := openLargeFolder(t)
 		exec(t, s, statements)
 		notice := s.Tooling().ClosingGCNotice()
-		if (notice != "") != isDue || (isDue && !strings.Contains(notice, "MiB: WHEN s ... RESUME")) {
+		if (notice != "") != isDue || (isDue && !strings.Contains(notice, "MiB: WHEN s ... continues")) {
 			t.Errorf("after %s, the notice is %q", statements, notice)
 		}
 	}

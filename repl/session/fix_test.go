@@ -39,10 +39,6 @@ var mistakes = []mistake{
 	{"BEGIN PESSIMISTIC", "KILL n2 n3 / MSET mia 1 zoe 7", "MSET mia 1 zoe 7"},
 	{"BREAK votes.in", "MSET ann 1 bob 2", "MSET ann 1 bob 2"},
 	{"SAGA trip TIMEOUT 1s / ADVANCE 2s", "SAGA trip", "SAGA trip TIMEOUT 1s"},
-	{
-		"WHEN w PREFIX job/ DO INCR done / PUT job/1 x / WHEN w OFF / PUT job/2 x",
-		"WHEN w PREFIX job/ DO INCR done", "WHEN w PREFIX job/ RESUME DO INCR done",
-	},
 }
 
 // bystanders is the work of other sessions, which no fix may touch.

@@ -185,6 +185,9 @@ func (l *loadRun) limitMemory() {
 		set.History != settings.KeepAll {
 		return
 	}
+	if !l.bounded && !set.GC {
+		l.sessions.jobs.RetainBacklogs(true)
+	}
 	l.bounded = true
 	l.sessions.cluster.SetKeepVersions(false)
 	keepsAll := set.History == settings.KeepAll && !l.sessions.config.Tooling.KeepsWholeHistory
@@ -203,6 +206,12 @@ func (l *loadRun) end() *load.Report {
 	if l.bounded {
 		s.cluster.SetKeepVersions(!s.settings.GC)
 		l.call.Note("old versions and history were dropped; a high SET history n keeps them")
+		if hold, isHeld := s.jobs.OldestHold(); isHeld {
+			l.call.Note("the versions after the offset " + lang.Quote(hold.Key) + " were kept for its service")
+		}
+		if s.dir == nil { // a data folder always retains them
+			s.jobs.RetainBacklogs(false)
+		}
 	}
 	return report
 }

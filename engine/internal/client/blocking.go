@@ -39,6 +39,9 @@ func (t *Txn) Resume(tk *Ticket) *view.Result {
 			// The next blocking call reuses this ticket, so t must not keep it.
 			t.ticket = idleTicket
 		}
+		if err := t.takeContextError(); err != nil {
+			return &view.Result{Err: err}
+		}
 		return &tk.result
 	}
 	// The operation is blocked, and other callers will run before it ends. They must not reuse its
@@ -64,7 +67,7 @@ func (tk *Ticket) IsBlocking() bool { return tk.blocking }
 
 // HasContextEnded implements scheduler.BlockingOperation.
 func (tk *Ticket) HasContextEnded() bool {
-	return tk.txn != nil && tk.txn.context != nil && tk.txn.context.Err() != nil
+	return tk.txn != nil && tk.txn.context != nil && tk.txn.context.Source.Err() != nil
 }
 
 // IsBlocked reports whether the operation is waiting for another transaction.
@@ -94,25 +97,54 @@ func (t *Txn) repeatsWaitingOp(op *view.Op) bool {
 	return tk.blocking && tk.waited && tk.op.Same(op)
 }
 
-// Context is the part of context.Context that this package uses. Err returns nil while the client
-// is willing to wait.
-type Context interface{ Err() error }
+// Context is the cancellable context of a transaction.
+type Context struct {
+	// Source is a context.Context. Its Err returns nil while the client is willing to wait.
+	Source interface{ Err() error }
+	// Stop is called when the transaction ends. It withdraws the call of HandleContextEnd.
+	Stop func() bool
 
-// SetContext makes the first Call or Resume after ctx has ended roll back the transaction.
-func (t *Txn) SetContext(ctx Context) { t.context, t.needsMutex = ctx, true }
+	// unreported is the error of a rollback by HandleContextEnd, until the client has received it.
+	unreported error
+}
+
+// SetContext makes the first Call, Resume or HandleContextEnd after ctx has ended roll back the
+// transaction.
+func (t *Txn) SetContext(ctx *Context) {
+	t.context = ctx
+	t.needsMutex = true
+}
 
 // Context returns the context set by SetContext, or nil.
-func (t *Txn) Context() Context { return t.context }
+func (t *Txn) Context() *Context { return t.context }
+
+// HandleContextEnd rolls the transaction back without its client, unless it has ended, or a COMMIT
+// or PREPARE is in flight. The client's waiting call, or else its next one, reports the rollback.
+func (t *Txn) HandleContextEnd() {
+	kind := t.ticket.op.Kind
+	isCommitting := t.ticket.state != done && (kind == view.OpCommit || kind == view.OpPrepare)
+	if t.contextEnded() && !isCommitting {
+		t.context.unreported = t.abortForContext().Err
+	}
+}
+
+// takeContextError returns the error of a rollback by HandleContextEnd once, and otherwise nil.
+func (t *Txn) takeContextError() (err error) {
+	if t.context != nil {
+		err, t.context.unreported = t.context.unreported, nil
+	}
+	return err
+}
 
 // contextEnded reports whether the transaction is open and its context has ended.
 func (t *Txn) contextEnded() bool {
-	return t.context != nil && t.state == open && t.context.Err() != nil
+	return t.context != nil && t.state == open && t.context.Source.Err() != nil
 }
 
 // abortForContext rolls back a transaction whose context has ended, and returns ErrCanceled. If a
 // COMMIT is in progress and can no longer be rolled back, it returns the result of that COMMIT.
 func (t *Txn) abortForContext() *view.Result {
-	tk, cause := t.ticket, t.context.Err()
+	tk, cause := t.ticket, t.context.Source.Err()
 	canceled := &view.Result{Err: t.errors().ContextDone(cause, tk.WaitsFor())}
 	if tk.state == done {
 		// No operation is in progress, so an ordinary ROLLBACK ends the transaction. t keeps its

@@ -95,6 +95,9 @@ func (c *Clients) end(t *Txn) {
 		return
 	}
 	t.state = ended
+	if t.context != nil {
+		t.context.Stop()
+	}
 	if t.options.RetryOf != 0 {
 		delete(c.sched.World.Shared.Ages, t.id)
 	}

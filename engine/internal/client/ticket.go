@@ -205,6 +205,12 @@ func (t *Txn) rejectBusy(op *view.Op) error {
 // rejectClosed returns the error for an operation on a transaction that is not usable. COMMIT,
 // PREPARE and ROLLBACK still end the transaction.
 func (t *Txn) rejectClosed(op *view.Op) error {
+	if err := t.takeContextError(); err != nil {
+		if op.Kind == view.OpRollback {
+			return nil
+		}
+		return err
+	}
 	err := t.errors().AlreadyFailed()
 	switch {
 	case t.state == ended:

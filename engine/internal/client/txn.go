@@ -80,7 +80,7 @@ type Txn struct {
 	next       *Txn           // links in the list of open transactions
 	prev       *Txn
 
-	context Context // cancels its waits; may be nil
+	context *Context // nil unless it can be cancelled
 }
 
 // Begin starts a transaction. It runs no events.

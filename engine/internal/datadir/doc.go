@@ -43,6 +43,9 @@
 //	ranges            in key order, each with its id, epoch, first key (from) and last known node;
 //	                  a Raft group also has its first voters, leader and term, and later
 //	                  configurations are in the logs
+//	elapsed           the virtual time, in nanoseconds, on the clock of the sagas' deadlines
+//	deadlines         by commit timestamp, the deadlines on that clock of the saga records that
+//	                  an earlier run has written; both are absent in folders of earlier releases
 //
 // It is written with the mutex held: at the start, for a split, for the first move of an
 // unreplicated range, for an added or removed node, once per 100,000 timestamps, for each epoch of

@@ -59,6 +59,9 @@ type manifest struct {
 	LastTxn   base.TxnID      `json:"last_transaction"`
 	NextRange base.RangeID    `json:"next_range"`
 	Ranges    []manifestRange `json:"ranges"`
+	// Elapsed and Deadlines are a node.StoredClock. Earlier releases wrote neither.
+	Elapsed   base.Time        `json:"elapsed,omitempty"`
+	Deadlines map[uint64]int64 `json:"deadlines,omitempty"`
 }
 
 type manifestRange struct {
@@ -81,6 +84,8 @@ func newManifest(shape Shape, meta *node.Metadata) *manifest {
 	}
 	m.LastTS, m.LastTxn, m.NextRange = meta.LastTS, meta.LastTxn, meta.NextRange
 	m.AddedNodes, m.RemovedNodes = meta.AddedNodes, meta.RemovedNodes
+	m.Elapsed = meta.Clock.Elapsed
+	m.Deadlines = meta.Clock.Deadlines
 	for _, r := range meta.Ranges {
 		m.Ranges = append(m.Ranges, manifestRange{
 			r.ID, r.Epoch, []byte(r.Span.Lo), r.Node, r.Voters, r.Leader, r.Term,
@@ -100,6 +105,7 @@ func (m *manifest) shape() Shape {
 func (m *manifest) metadata() *node.Metadata {
 	meta := &node.Metadata{LastTS: m.LastTS, LastTxn: m.LastTxn, NextRange: m.NextRange}
 	meta.AddedNodes, meta.RemovedNodes = m.AddedNodes, m.RemovedNodes
+	meta.Clock = node.StoredClock{Elapsed: m.Elapsed, Deadlines: m.Deadlines}
 	for i, r := range m.Ranges {
 		span := base.Span{Lo: string(r.From)}
 		if i+1 < len(m.Ranges) {
@@ -114,7 +120,7 @@ func (m *manifest) metadata() *node.Metadata {
 }
 
 func (m *manifest) encode() []byte {
-	body, _ := json.Marshal(m) // it has only numbers and slices, so this cannot fail
+	body, _ := json.Marshal(m) // it has only numbers, slices and maps, so this cannot fail
 	b := append(append(fmt.Appendf(nil, formatLine, Format), body...), '\n')
 	return fmt.Appendf(b, checksumLine, crc32.Checksum(b, castagnoli))
 }

@@ -31,6 +31,16 @@ func Locks(sched *scheduler.Scheduler, name string) ([]view.Lock, error) {
 	return views, nil
 }
 
+// NumHolds adds up Participant.NumHolds of the available ranges.
+func NumHolds(sched *scheduler.Scheduler, id base.TxnID) (n int) {
+	for _, d := range sched.World.Shared.Directory.All() {
+		if r := participantOf(sched, d); r != nil {
+			n += r.NumHolds(id)
+		}
+	}
+	return n
+}
+
 // IsUnlocked reports whether the range of key is available, and has no lock or intent on key.
 func IsUnlocked(sched *scheduler.Scheduler, key string) bool {
 	for _, d := range sched.World.Shared.Directory.Overlapping(base.KeySpan(key)) {

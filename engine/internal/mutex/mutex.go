@@ -126,7 +126,7 @@ func (m *Mutex) begin(o *client.Options) (*client.Txn, error) {
 	return t, err
 }
 
-// BeginContext starts a transaction whose waits end when ctx does.
+// BeginContext starts a transaction that is rolled back when ctx ends.
 func (m *Mutex) BeginContext(ctx context.Context, o *client.Options) (*client.Txn, error) {
 	m.lockToBegin()
 	defer m.mu.Unlock()
@@ -151,10 +151,19 @@ func (m *Mutex) beginContext(ctx context.Context, o *client.Options) (*client.Tx
 		return nil, e
 	}
 	t, err := m.begin(o)
-	if err == nil {
-		t.SetContext(ctx)
+	if err == nil && ctx.Done() != nil {
+		stop := context.AfterFunc(ctx, func() { m.handleContextEnd(t) })
+		t.SetContext(&client.Context{Source: ctx, Stop: stop})
 	}
 	return t, err
+}
+
+// handleContextEnd runs on a goroutine of its own, and uses the cluster like a blocking caller.
+func (m *Mutex) handleContextEnd(t *client.Txn) {
+	m.Lock()
+	defer m.Unlock()
+	m.beginBlockingCall()
+	t.HandleContextEnd()
 }
 
 // Tuning of lockToBegin.

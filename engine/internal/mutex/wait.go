@@ -5,12 +5,14 @@ import (
 	"slices"
 
 	"conclave/engine/internal/client"
+	"conclave/engine/internal/msg"
 	"conclave/engine/view"
 )
 
 // Do runs an operation to completion. The caller parks while another transaction blocks it. A
-// ticket is the future for the operation's result.
-func Do(h *client.Handle, op *view.Op, result *view.Result) {
+// ticket is the future for the operation's result. Do returns the pairs of a scan, which only the
+// holder of the mutex may take: the end of a context can roll the transaction back at any time.
+func Do(h *client.Handle, op *view.Op, result *view.Result) []msg.Pair {
 	t := client.Target[client.Txn](h)
 	m := Of(t.Clients())
 	m.mu.Lock()
@@ -25,16 +27,19 @@ func Do(h *client.Handle, op *view.Op, result *view.Result) {
 		r = t.Resume(ticket)
 	}
 	*result = *r
+	if op.Kind == view.OpScan && r.Err == nil {
+		return t.ScanResult()
+	}
+	return nil
 }
 
 // Scan runs a scan to completion. It calls fn without the mutex, so fn may use the transaction.
 func Scan(t *client.Txn, op *view.Op, fn func(key, value string) bool) error {
 	var r view.Result
-	Do(t.Handle(), op, &r)
+	pairs := Do(t.Handle(), op, &r)
 	if r.Err != nil {
 		return r.Err
 	}
-	pairs := t.ScanResult()
 	for i := range pairs {
 		if !fn(pairs[i].Key, pairs[i].Value) {
 			break
@@ -89,8 +94,8 @@ func (m *Mutex) park(ticket *client.Ticket) {
 	m.parked = append(m.parked, w)
 	m.sched.OnSettled = m.wakeUnblocked
 	var ctxDone <-chan struct{}
-	if ctx, ok := ticket.Txn().Context().(context.Context); ok && !w.forSync {
-		ctxDone = ctx.Done()
+	if ctx := ticket.Txn().Context(); ctx != nil && !w.forSync {
+		ctxDone = ctx.Source.(context.Context).Done()
 	}
 	m.mu.Unlock()
 	select {

@@ -25,6 +25,7 @@ func OpenWorld(
 	w := newWorld(seed, nodes, shared, c, r)
 	if stored != nil {
 		w.restoreMembership(stored)
+		w.clock = stored.Clock
 	}
 	w.store, shared.Oracle.OnReserve = store, w.reserveTimestamps
 	for _, n := range w.members {

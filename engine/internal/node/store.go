@@ -75,6 +75,25 @@ type Metadata struct {
 	// removed.
 	AddedNodes   int
 	RemovedNodes []base.NodeID
+
+	Clock StoredClock
+}
+
+// StoredClock lets deadlines outlast a restart, although virtual time begins again in each run. Its
+// times count from the start of the last run that has called RestartClock, or of the first run.
+type StoredClock struct {
+	Elapsed base.Time
+	// Deadlines has the deadlines of the values that are older than that run, by commit timestamp.
+	Deadlines map[uint64]int64
+}
+
+// StoredClock returns the stored clock at the start of this run.
+func (w *World) StoredClock() StoredClock { return w.clock }
+
+// RestartClock makes the stored clock count from the start of this run, and saves it.
+func (w *World) RestartClock(deadlines map[uint64]int64) {
+	w.clock = StoredClock{Deadlines: deadlines}
+	w.metadataChanged()
 }
 
 // RangeMetadata is an entry of the range directory. If the range is a Raft group, it includes the
@@ -101,6 +120,7 @@ type storeState struct {
 	bound   base.TS // Metadata.LastTS as it was last saved
 	saveErr error   // of the last Save
 	closed  bool
+	clock   StoredClock // at the start of this run
 	// firstDiskErr is the first I/O error that has taken a node down, for the user.
 	firstDiskErr error
 }
@@ -153,6 +173,8 @@ func (w *World) save() error {
 func (w *World) metadata(lastTS base.TS, lastTxn base.TxnID) *Metadata {
 	m := &Metadata{LastTS: lastTS, LastTxn: lastTxn, NextRange: w.Shared.Directory.NextID()}
 	m.AddedNodes = w.addedNodes
+	m.Clock = w.clock
+	m.Clock.Elapsed += w.Sim.Now()
 	for _, n := range w.Nodes[1:] {
 		if n.Membership == Removed {
 			m.RemovedNodes = append(m.RemovedNodes, n.ID)
@@ -168,13 +190,13 @@ func (w *World) metadata(lastTS base.TS, lastTxn base.TxnID) *Metadata {
 	return m
 }
 
-// Close syncs and stops all nodes of a cluster with a Store, for good. It saves the exact last
+// Close syncs and stops all nodes, for good. With a Store, it saves the exact last
 // timestamp and transaction ID, so that the next start skips none.
 func (w *World) Close(lastTxn base.TxnID) (err error) {
 	w.closed = true
 	for _, n := range w.Nodes[1:] {
 		// Reading a checkpoint is several times faster than replaying a log of that size.
-		if n.State == Up && n.log.Size() > w.minCheckpointSize() {
+		if w.store != nil && n.State == Up && n.log.Size() > w.minCheckpointSize() {
 			n.maybeCheckpoint(true)
 		}
 		if n.State != Down {
@@ -184,6 +206,9 @@ func (w *World) Close(lastTxn base.TxnID) (err error) {
 		err = cmp.Or(err, n.diskError())
 	}
 	w.TopologyChanged()
+	if w.store == nil {
+		return err
+	}
 	w.store.DropJournal()
 	return cmp.Or(err, w.store.Save(w.metadata(w.Shared.Oracle.Last(), lastTxn)))
 }

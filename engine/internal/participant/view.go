@@ -39,6 +39,17 @@ func (p *Participant) Holds() []Hold {
 	return list
 }
 
+// NumHolds counts the locks of a transaction. Its intents end together, and count as one.
+func (p *Participant) NumHolds(id base.TxnID) (n int) {
+	if holder := p.locks.holders.Get(id); holder != nil {
+		n = len(holder.records)
+	}
+	if p.findPrepared(id) != nil {
+		n++
+	}
+	return n
+}
+
 // IsLocked reports whether Holds has a lock or an intent that covers key.
 func (p *Participant) IsLocked(key string) bool {
 	for _, h := range p.locks.spanIntents {

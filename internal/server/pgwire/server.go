@@ -51,6 +51,8 @@ type Config struct {
 	// AdminPassword, may affect other users.
 	Password, AdminPassword string
 	TLS                     *tls.Config // nil refuses requests for TLS
+	// IsOwnerOnly makes a server without a Password admit only the local user who runs it.
+	IsOwnerOnly bool
 }
 
 // Server serves a database to PostgreSQL clients.

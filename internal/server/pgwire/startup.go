@@ -13,6 +13,7 @@ import (
 	"github.com/xdg-go/scram"
 
 	"conclave/internal/server/database"
+	"conclave/internal/server/peer"
 	"conclave/repl/session/remote"
 	"conclave/sql/sqlerr"
 )
@@ -126,6 +127,10 @@ func (c *connection) negotiate() (*pgproto3.StartupMessage, *sqlerr.Error) {
 func (c *connection) authenticate(user string) (isAdmin bool, err *sqlerr.Error) {
 	verifier := c.server.verifier
 	if verifier == nil {
+		if c.server.config.IsOwnerOnly && !peer.IsSameUser(c.Conn) {
+			return false, sqlerr.New(sqlerr.InvalidAuthorization, "this server has a data folder and no password, "+
+				"so it admits only the local user who runs it: start it with CONCLAVE_PASSWORD to admit others")
+		}
 		return true, nil // without a password, every user is an administrator
 	}
 	if isAdmin = user == adminUser && c.server.adminVerifier != nil; isAdmin {

@@ -15,6 +15,7 @@ import (
 
 	"conclave/internal/server/fault"
 	"conclave/internal/server/frame"
+	"conclave/internal/server/peer"
 	"conclave/sql/sqlerr"
 )
 
@@ -214,5 +215,5 @@ var errPeerIdentity = errors.New("the upstream server asked for no password on i
 // that user too.
 func (c *conn) mayUsePeerIdentity() bool {
 	_, isUnix := c.upstream.(*net.UnixConn)
-	return !isUnix || isSameUser(c.client)
+	return !isUnix || peer.IsSameUser(c.client)
 }

@@ -13,17 +13,6 @@ type Backlog struct {
 	MayHaveLostWrites bool   // one of the changes may have replaced a version that was then collected
 }
 
-// SkippedBacklog warns that a WHEN without RESUME passes over a backlog. withResume is the same
-// statement with RESUME.
-func SkippedBacklog(b Backlog, withResume string) Warning {
-	if b.NumChanges == 0 {
-		return Warning{}
-	}
-	w := newf("SKIPPED_BACKLOG", "%s skips %s under %s since its stored offset @%d; with RESUME it "+
-		"continues from there", b.Service, phrase.Count(b.NumChanges, "change"), b.Prefix, b.Offset)
-	return w.WithFix(Next("WHEN "+b.Service+" OFF", withResume))
-}
-
 const codeCollectedBacklog = "COLLECTED_BACKLOG"
 
 // CollectedChanges warns that garbage collection has deleted n changes of a backlog. Unless isExact,

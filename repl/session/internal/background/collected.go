@@ -11,7 +11,7 @@ import (
 )
 
 // checkCollected returns the warning, if any, that garbage collection has deleted a part of the
-// backlog b of a service with RESUME.
+// backlog b of a service.
 //
 // That gc has passed the offset proves nothing, because it may have collected other keys. The history
 // shows exactly which changes are lost. Without a complete history, as after a restart, only the

@@ -17,12 +17,13 @@ type lockWaits struct {
 	woken *job
 }
 
-// lockGroup holds the jobs that one transaction has blocked. A transaction usually releases all of its
-// locks together, so a turn need not check the key of every job.
+// lockGroup holds the jobs that one transaction has blocked. To check the key of every job in each turn
+// would take quadratic time, so that is done only if the locks of the blocker have changed.
 type lockGroup struct {
-	blocker  uint64
-	jobs     jobList // may include jobs that no longer wait
-	rotation int     // the index of the job that was checked last
+	blocker uint64
+	jobs    jobList // may include jobs that no longer wait
+	// numHolds is the blocker's count of locks when the keys of all jobs were last found locked, or 0.
+	numHolds int
 }
 
 // lockWait is the lock that a job has met.
@@ -69,6 +70,9 @@ func (w *lockWaits) add(j *job) {
 		w.groups = append(w.groups, lockGroup{blocker: j.lock.blocker})
 	}
 	w.groups[i].jobs.add(j)
+	if j.runner.cluster.Tooling().IsUnlocked(j.lock.key) {
+		w.groups[i].numHolds = 0
+	}
 }
 
 // retryReleased retries the jobs whose keys are no longer locked.
@@ -90,7 +94,6 @@ func (w *lockWaits) retryReleased() {
 }
 
 // nextReleased returns a job that backs off although its key is unlocked, or nil.
-// It checks the oldest job, and one of the others in rotation, in case only some locks are released.
 func (g *lockGroup) nextReleased() *job {
 	for len(g.jobs) > 0 && !g.isWaiting(g.jobs[0]) {
 		g.jobs = g.jobs[1:]
@@ -98,12 +101,23 @@ func (g *lockGroup) nextReleased() *job {
 	if len(g.jobs) == 0 {
 		return nil
 	}
-	g.rotation = (g.rotation + 1) % len(g.jobs)
-	for _, j := range []*job{g.jobs[0], g.jobs[g.rotation]} {
-		if g.isWaiting(j) && j.runner.cluster.Tooling().IsUnlocked(j.lock.key) {
+	cluster := g.jobs[0].runner.cluster.Tooling()
+	numHolds := cluster.NumHolds(g.blocker)
+	candidates := g.jobs
+	if numHolds > 0 && numHolds == g.numHolds {
+		candidates = g.jobs[:1]
+	}
+	lockedKey := ""
+	for _, j := range candidates {
+		if !g.isWaiting(j) || j.lock.key == lockedKey {
+			continue
+		}
+		if cluster.IsUnlocked(j.lock.key) {
 			return j
 		}
+		lockedKey = j.lock.key
 	}
+	g.numHolds = numHolds
 	return nil
 }
 

@@ -15,11 +15,10 @@ import (
 )
 
 // This file relates a new service to the consumer offset that an earlier one has stored. The changes
-// between that offset and the WHEN are the backlog: with RESUME the service processes them, and
-// otherwise it skips them.
+// between that offset and the WHEN are the backlog, which the service processes first.
 
-// offsetLoader is the once.Program with which WHEN ... RESUME begins. It reads the stored offset, or
-// stores the first one.
+// offsetLoader is the once.Program with which a service begins if it has RESUME, or if its offset
+// cannot be read at its WHEN. It reads the stored offset, or stores the first one.
 type offsetLoader struct {
 	consumer *consumer
 	offset   service.Position
@@ -63,8 +62,14 @@ func (l *offsetLoader) jobDone() {
 		}
 		return
 	}
-	c.Feed.Close()
-	c.Service = r.serviceAt(c.When, l.offset)
+	r.seek(c, l.offset)
+}
+
+// seek makes a service continue after an offset.
+func (r *Runner) seek(c *consumer, offset service.Position) {
+	old := c.Feed
+	c.Service = r.serviceAt(c.When, offset)
+	old.Close()
 	c.needsOffset = false
 	r.pinOldestOffset()
 }
@@ -118,13 +123,33 @@ func (r *Runner) resume(x *stmt.Call, c *consumer) *result.Error {
 		x.Tell(fmt.Sprintf("%s reacts to each change under %s from now on; its offset is stored in %s",
 			c.Name, prefix, key))
 	default:
-		text := fmt.Sprintf("%s resumes from its offset @%d", c.Name, c.Position.TS)
-		if b, isKnown := r.backlogAfter(c, c.Position); isKnown {
-			text += fmt.Sprintf(", with %s under %s to process", phrase.Count(b.NumChanges, "change"), prefix)
-		}
-		x.Tell(text)
+		x.Tell(r.describeResumption(c))
 	}
 	return nil
+}
+
+// resumeIfStored completes a WHEN without RESUME. It runs no transaction: a new service stores its offset
+// with its first reaction.
+func (r *Runner) resumeIfStored(x *stmt.Call, c *consumer) {
+	offset, isReadable := r.storedOffset(c)
+	switch {
+	case c.FromNow, isReadable && offset == c.Position:
+		x.Tell(fmt.Sprintf("%s reacts to each change under %s from now on", c.Name, lang.Quote(c.Prefix)))
+	case isReadable:
+		r.seek(c, offset)
+		x.Tell(r.describeResumption(c))
+	default:
+		c.needsOffset = true
+		x.Tell(fmt.Sprintf("%s starts once it can read or store its offset in %s", c.Name, lang.Quote(c.Key())))
+	}
+}
+
+func (r *Runner) describeResumption(c *consumer) string {
+	text := fmt.Sprintf("%s resumes from its offset @%d", c.Name, c.Position.TS)
+	if b, isKnown := r.backlogAfter(c, c.Position); isKnown {
+		text += fmt.Sprintf(", with %s under %s to process", phrase.Count(b.NumChanges, "change"), b.Prefix)
+	}
+	return text
 }
 
 // backlogAfter describes the changes from an offset to the WHEN of a service, and reports whether
@@ -154,30 +179,16 @@ func (r *Runner) checkBacklog(c *consumer) (w warning.Warning) {
 	if c.needsOffset {
 		return w
 	}
-	offset := c.Position
-	if !c.Resume {
-		stored, isReadable := r.storedOffset(c)
-		if !isReadable {
-			return w
-		}
-		offset = stored
-	}
-	if offset == (service.Position{TS: c.declaredTS}) {
+	if c.Position == (service.Position{TS: c.declaredTS}) {
 		c.hasCheckedBacklog = true
 		return w
 	}
-	b, isKnown := r.backlogAfter(c, offset)
+	b, isKnown := r.backlogAfter(c, c.Position)
 	if !isKnown {
 		return w
 	}
 	c.hasCheckedBacklog = true
-	if c.Resume {
-		return r.checkCollected(c, b)
-	}
-	c.hasSkippedBacklog = b.NumChanges > 0
-	corrected := c.When
-	corrected.Resume = true
-	return warning.SkippedBacklog(b, lang.Canonical(corrected))
+	return r.checkCollected(c, b)
 }
 
 // storedOffset returns the offset of an earlier service of the same name without running events. If
@@ -187,7 +198,7 @@ func (r *Runner) storedOffset(c *consumer) (_ service.Position, isReadable bool)
 	if err != nil {
 		return service.Position{}, false
 	}
-	if offset, ok := service.ParsePosition(r.newest(c.Key())); ok {
+	if offset, ok := service.ParsePosition(r.newest(c.Key())); ok && offset.TS <= c.declaredTS {
 		return offset, true
 	}
 	// An undecided transaction may be storing the first offset.
@@ -203,17 +214,9 @@ func (r *Runner) checkBacklogsLate() {
 		if c.hasCheckedBacklog || c.isStarting {
 			continue
 		}
-		w := r.checkBacklog(c)
-		if c.hasCheckedBacklog {
-			r.pinOldestOffset()
+		if w := r.checkBacklog(c); w.Code != "" {
+			r.warnings = append(r.warnings, w)
 		}
-		if w.Code == "" {
-			continue
-		}
-		if c.job != nil || c.Next() != nil {
-			w = w.WithFix(nil) // that reaction overwrites the stored offset
-		}
-		r.warnings = append(r.warnings, w)
 	}
 }
 

@@ -31,7 +31,6 @@ type Hold struct {
 	Key       string // that stores the offset
 	TS        uint64
 	IsStopped bool // the service still exists, but has been killed
-	IsSkipped bool // the service exists, but was declared without RESUME
 }
 
 func (h Hold) isBefore(other Hold) bool {
@@ -53,7 +52,7 @@ func (r *Runner) RetainBacklogs(isOn bool) {
 	ret := &r.retention
 	if !isOn {
 		r.cluster.KeepSnapshot(0, ret.pinnedTS)
-		*ret = retention{}
+		*ret = retention{offsets: ret.offsets}
 		return
 	}
 	ret.isOn = true
@@ -100,8 +99,8 @@ func (r *Runner) addStoredOffsets(offsets map[string]service.Position) (numKeys 
 // have stored its first offset since the last read, or that write may still be in flight.
 func (r *Runner) retainBacklogOf(c *consumer) {
 	ret := &r.retention
-	if !ret.isOn {
-		return
+	if ret.offsets == nil {
+		ret.offsets = map[string]service.Position{}
 	}
 	if _, isKnown := ret.offsets[c.Name]; !isKnown {
 		ret.offsets[c.Name] = c.Position
@@ -113,6 +112,9 @@ func (r *Runner) retainBacklogOf(c *consumer) {
 // pinOldestOffset must be called when the offsets or the services have changed.
 func (r *Runner) pinOldestOffset() {
 	ret := &r.retention
+	if !ret.isOn {
+		return
+	}
 	before := ret.pinnedTS
 	ret.pinnedTS = 0
 	if oldest, found := r.oldestUnresumed(ret.offsets); found {
@@ -126,10 +128,10 @@ func (r *Runner) pinOldestOffset() {
 func (r *Runner) oldestUnresumed(offsets map[string]service.Position) (oldest Hold, found bool) {
 	for name, offset := range offsets {
 		c := r.consumer(name)
-		if c != nil && c.feedCovers(offset) {
+		if c != nil && !c.needsOffset {
 			continue
 		}
-		hold := Hold{Service: name, Key: offsetKey(name), TS: offset.TS, IsSkipped: c != nil && !c.Resume}
+		hold := Hold{Service: name, Key: offsetKey(name), TS: offset.TS}
 		if !found || hold.isBefore(oldest) {
 			oldest = hold
 			found = true
@@ -138,25 +140,14 @@ func (r *Runner) oldestUnresumed(offsets map[string]service.Position) (oldest Ho
 	return oldest, found
 }
 
-// feedCovers reports whether the service's feed keeps all unprocessed changes after its stored offset.
-// Without RESUME, the feed starts at the WHEN. A later RESUME can still ask for the changes before that,
-// until the first reaction overwrites the offset.
-func (c *consumer) feedCovers(stored service.Position) bool {
-	if c.Resume {
-		return !c.needsOffset
-	}
-	isOverwritten := stored.TS > c.declaredTS
-	return isOverwritten || (c.hasCheckedBacklog && !c.hasSkippedBacklog)
-}
-
 // MayHaveHold is a quick test for OldestHold. It uses the offsets as they were last read.
 func (r *Runner) MayHaveHold() bool {
 	isStopped := func(c *consumer) bool { return c.stopped }
 	return r.retention.isOn && (r.retention.pinnedTS != 0 || slices.ContainsFunc(r.consumers, isStopped))
 }
 
-// OldestHold returns the oldest offset that holds garbage collection back: its service has ended, is
-// stopped, or has skipped its backlog. It reads the offsets anew, since one may just have been deleted.
+// OldestHold returns the oldest offset that holds garbage collection back: its service has ended or is
+// stopped. It reads the offsets anew, since one may just have been deleted.
 func (r *Runner) OldestHold() (oldest Hold, found bool) {
 	if !r.retention.isOn {
 		return Hold{}, false

@@ -1,7 +1,6 @@
 package background
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -26,9 +25,8 @@ type consumer struct {
 
 	declaredTS        uint64 // the latest timestamp at its WHEN
 	isStarting        bool   // its WHEN is still running
-	needsOffset       bool   // it has RESUME, and has not yet read or stored its offset
+	needsOffset       bool   // it has not yet read or stored its offset
 	hasCheckedBacklog bool
-	hasSkippedBacklog bool // it has no RESUME, and the check has found changes
 
 	reaction *service.Reaction // in progress, or nil
 	job      *job              // runs the reaction, or loads the offset
@@ -89,8 +87,7 @@ func (r *Runner) When(x *stmt.Call, st lang.When) *result.Error {
 	r.consumers = slices.Insert(r.consumers, i, c)
 	r.Host.SetAlarm()
 	if !st.Resume {
-		x.Tell(fmt.Sprintf("%s reacts to each change under %s from now on", st.Name,
-			lang.Quote(st.Prefix)))
+		r.resumeIfStored(x, c)
 	} else if err := r.resume(x, c); err != nil {
 		return err
 	}
@@ -149,7 +146,7 @@ func (r *Runner) RecoverService(x *stmt.Call, st lang.RecoverService) *result.Er
 	switch session, _ := r.Host.Session(st.Service); {
 	case c == nil && r.hasStoredOffset(st.Service):
 		return errs.New(errcode.NoSuchNode, "service %s has ended, by WHEN OFF or a restart.", st.Service).
-			Advise("Repeat its WHEN with RESUME, to continue from its stored offset.")
+			Advise("Repeat its WHEN, to continue from its stored offset.")
 	case c == nil && session != nil:
 		return errs.New(errcode.NoSuchNode, "%s is neither a node nor a service.", st.Service).
 			Advise("A session needs no RECOVER: its next statement reconnects.")
@@ -174,7 +171,7 @@ func (r *Runner) React() {
 		if noJobs = noJobs && c.job == nil; c.stopped || c.job != nil || c.isStarting {
 			continue
 		}
-		if c.needsOffset { // it has crashed while it was loading the offset
+		if c.needsOffset { // the offset was unreadable at its WHEN, or it has crashed while loading it
 			r.loadOffset(c)
 			continue
 		}

@@ -1,4 +1,5 @@
-package proxy
+// Package peer identifies the local user at the other end of a loopback connection.
+package peer
 
 import (
 	"encoding/binary"
@@ -9,9 +10,15 @@ import (
 	"strings"
 )
 
-// isSameUser reports whether the other end of a loopback connection belongs to the user of this
+// IsSupported reports whether IsSameUser can tell on this system.
+func IsSupported() bool {
+	_, err := os.Stat("/proc/net/tcp")
+	return err == nil
+}
+
+// IsSameUser reports whether the other end of a loopback connection belongs to the user of this
 // process. It can tell only on Linux.
-func isSameUser(client net.Conn) bool {
+func IsSameUser(client net.Conn) bool {
 	peer, isTCP := client.RemoteAddr().(*net.TCPAddr)
 	if !isTCP {
 		return false

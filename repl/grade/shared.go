@@ -1,0 +1,45 @@
+package grade
+
+import (
+	"path/filepath"
+	"slices"
+
+	"conclave/repl/session"
+)
+
+// sharedFiles lists the teacher's files that every submission may read: those that --allow names, and
+// those that the rubric's set-up reads.
+type sharedFiles []string
+
+// readAndAdd reads a file for the set-up.
+func (s *sharedFiles) readAndAdd(path string) ([]byte, error) {
+	*s = append(*s, path)
+	return session.ReadScript(path)
+}
+
+// after returns a function that tries readOwn, and then the shared files. A student cannot know the
+// teacher's folders, so the name of a shared file suffices.
+func (s sharedFiles) after(readOwn func(string) ([]byte, error)) func(string) ([]byte, error) {
+	return func(path string) ([]byte, error) {
+		src, err := readOwn(path)
+		if err == nil {
+			return src, nil
+		}
+		i := slices.IndexFunc(s, func(file string) bool { return absolute(file) == absolute(path) })
+		if i < 0 {
+			i = slices.IndexFunc(s, func(file string) bool { return filepath.Base(file) == filepath.Base(path) })
+		}
+		if i < 0 {
+			return nil, err
+		}
+		return session.ReadScript(s[i])
+	}
+}
+
+// absolute returns the clean absolute form of path. Without a current folder, it only cleans it.
+func absolute(path string) string {
+	if abs, err := filepath.Abs(path); err == nil {
+		return abs
+	}
+	return filepath.Clean(path)
+}

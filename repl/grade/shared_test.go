@@ -1,0 +1,46 @@
+package grade
+
+import (
+	"strings"
+	"testing"
+
+	"conclave/repl/grade/class"
+)
+
+func TestSubmissionReadsOnlyAllowedFiles(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, file := range []string{"class/grades.csv", "class/cy/own.csv", "teacher/set-up.csv", "teacher/extra.csv"} {
+		writeFile(t, file, "a,1")
+	}
+	writeFile(t, "class/ann.txt", "PUT a 1")
+	g := newGrader(t, "IMPORT teacher/set-up.csv; DELETE a\n# submission\n# task (1 point): x\nGET a => 1")
+	g.Allowed = []string{"teacher/extra.csv"}
+	for _, c := range []struct {
+		script, text, arg string
+		isAllowed         bool
+	}{
+		{"class/bob.kv", "IMPORT grades.csv", "class", false},
+		{"class/bob.kv", "SOURCE ann.txt", "class/bob.kv", false},
+		{"class/bob.kv", "IMPORT set-up.csv", "class", true},
+		{"class/bob.kv", "IMPORT ../teacher/extra.csv", "class/bob.kv", true},
+		{"class/cy/cy.kv", "IMPORT own.csv", "class", true},
+		{"class/bob.kv", "IMPORT cy/own.csv", "class", false},
+	} {
+		writeFile(t, c.script, c.text)
+		found, _, err := Find([]string{c.arg}, g.Rubric, class.Options{Reader: g.Files})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got Result
+		err = g.Run(found, func(res Result) bool {
+			if strings.ReplaceAll(res.File, `\`, "/") == c.script {
+				got = res
+			}
+			return true
+		})
+		isRefused := strings.Contains(strings.Join(got.Errors, ""), errNotAllowed.Error())
+		if err != nil || (got.Score == 1) != c.isAllowed || isRefused == c.isAllowed {
+			t.Errorf("%s: %+v, %v", c.text, got, err)
+		}
+	}
+}
