@@ -73,6 +73,7 @@ type echoState struct {
 	echo         bool // print each statement as if it had been typed
 	isLesson     bool // the script is a lesson, so it is paged
 	inLesson     bool // the current statement belongs to a lesson
+	hiddenLine   int  // the line of the current statement if its lesson hides that, or 0
 	expectEchoed bool // the current statement is an echoed `=> 3`, so its ok is not printed
 }
 
@@ -152,9 +153,22 @@ func (r *runner) beforeSourced(rest []lang.Statement, isLesson bool) {
 	if isLesson {
 		r.maybeTurnPage(rest)
 	}
-	if !r.sess.Load().Left() {
+	r.hiddenLine = 0
+	if rest[0].IsHidden {
+		r.hiddenLine = rest[0].Pos.Line
+	} else if !r.sess.Load().Left() {
 		r.echoStatement(rest)
 	}
+}
+
+// isOfHiddenLine reports whether res is the result of a hidden line of a lesson. A failed expectation is shown.
+func (r *runner) isOfHiddenLine(res *session.Result) bool {
+	_, isLesson := res.Stmt.(lang.Lesson)
+	_, isExpect := res.Stmt.(lang.Expect)
+	if isLesson || res.Resumed || (isExpect && res.Status != session.OK) {
+		return false
+	}
+	return r.hiddenLine != 0 && res.Line == r.hiddenLine
 }
 
 // progress shows a progress line that overwrites the previous one, unless the dashboard is open.
@@ -187,6 +201,7 @@ func (r *runner) runAll(stmts []lang.Statement, at session.Place) bool {
 func (r *runner) step(stmts []lang.Statement, at session.Place) bool {
 	sess := r.sess.Load()
 	r.expectEchoed, r.inLesson = false, r.isLesson
+	r.hiddenLine = 0
 	if r.isLesson {
 		r.maybeTurnPage(stmts)
 	}
@@ -266,6 +281,9 @@ func (r *runner) standing() session.Standing {
 // printResult prints one result, unless it is hidden or is shown in another way.
 func (r *runner) printResult(res *session.Result) {
 	if r.opts.Hides != nil && r.opts.Hides(res) {
+		return
+	}
+	if r.text != nil && r.isOfHiddenLine(res) {
 		return
 	}
 	if _, ok := res.Stmt.(lang.Dashboard); ok && res.Status == session.OK {

@@ -1,6 +1,7 @@
 package repl
 
 import (
+	"slices"
 	"strings"
 
 	"conclave/repl/result"
@@ -12,10 +13,12 @@ import (
 
 // This file has the forms that Text uses in linear mode, which is for screen readers.
 
-// inWords returns r with sentences in place of the pictures and tables in its text.
+// inWords returns r as linear text has it, with sentences in place of the pictures and tables in its text.
 func inWords(r *session.Result) *session.Result {
 	worded := *r
 	result.SetPieces(&worded, linear.Text(result.PiecesOf(r).Words()))
+	isNoise := func(sentence string) bool { return slices.Contains(r.ScreenOnly, strings.TrimSpace(sentence)) }
+	worded.Told = append(slices.DeleteFunc(slices.Clone(r.Told), isNoise), r.LinearOnly...)
 	return &worded
 }
 

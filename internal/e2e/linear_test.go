@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -47,5 +48,37 @@ func TestLinearText(t *testing.T) {
 	plain := run(t, repl.Options{Names: []string{script}, JSON: true}, "")
 	if got := run(t, repl.Options{Names: []string{script}, JSON: true, LookupEnv: forScreenReader}, ""); got != plain {
 		t.Errorf("the variable changes JSON:\n%s", got.stdout)
+	}
+}
+
+func TestLinearTextHasTheFactsOfTheDashboard(t *testing.T) {
+	const commit = "BEGIN ON n3; PUT bob 1; PUT joe 2; "
+	for _, c := range []struct{ script, want, unwanted string }{
+		{"PUT bob 1; KILL n1; RECOVER n1", "n1 replayed 1 log record", "checkpoint"},
+		{"PUT bob 1; CHECKPOINT n1; KILL n1; RECOVER n1", "n1 loaded checkpoint, replayed 0 log records", "n2"},
+		{"PUT bob 1; KILL n1; KILL n2; RECOVER ALL", "n2 replayed 0 log records", "n3 replayed"},
+		{"SET sync 1ms; " + commit + "COMMIT; ADVANCE 1s; DIAGRAM", "n3 syncs END", "END to its log, not forced"},
+		{commit + "KILL n1 AT prepare.logged; AUTO OFF; COMMIT; STEP 6", "n1 is at prepare.logged", "prepare.received"},
+		{commit + "BREAK n1 prepare.logged; AUTO OFF; COMMIT; STEP 6", "n1 is at prepare.logged", "prepare.received"},
+	} {
+		got := run(t, repl.Options{LookupEnv: forScreenReader}, c.script+"\n").stdout
+		if !strings.Contains(got, c.want) || strings.Contains(got, c.unwanted) {
+			t.Errorf("%s prints:\n%s\nwant %q, and no %q", c.script, got, c.want, c.unwanted)
+		}
+	}
+}
+
+func TestLessonFileHidesItsHiddenLines(t *testing.T) {
+	const lesson = "SAY Guess.\nPUT bob 4711 => OK  # hidden\nPUT joe x; INCR joe => ERROR  # hidden\nGET ann\n"
+	t.Chdir(t.TempDir())
+	for directive, isShown := range map[string]bool{"# steps: paragraphs\n": false, "": true} {
+		if err := os.WriteFile("talk.kv", []byte(directive+lesson), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		got := run(t, repl.Options{}, "LESSON talk.kv\n").stdout
+		showsHidden := strings.Contains(got, "4711") || strings.Contains(got, "joe")
+		if showsHidden != isShown || !strings.Contains(got, "GET ann") {
+			t.Errorf("with %q, the lesson prints:\n%s", directive, got)
+		}
 	}
 }

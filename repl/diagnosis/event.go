@@ -59,6 +59,26 @@ func Happened(c Cluster, events ...uint64) []string {
 	return lines
 }
 
+// PassedPoints returns the lines of Happened, without their indentation, on crash points that a node has merely
+// passed: it has neither crashed nor paused there. first is the value of TraceTotal before the first event.
+func PassedPoints(c Cluster, first uint64) (lines []string) {
+	n := int(c.TraceTotal() - first)
+	if n == 0 {
+		return nil
+	}
+	trace := c.Trace(n)
+	_, isPaused := c.PausedAt()
+	for i := range min(len(trace), maxHappenedLines) {
+		isLast := i == len(trace)-1
+		hasCrashed := !isLast && trace[i+1].EventKind() == engine.TraceCrash
+		hasPaused := isLast && isPaused
+		if trace[i].EventKind() == engine.TracePoint && !hasCrashed && !hasPaused {
+			lines = append(lines, sentence(&trace[i]))
+		}
+	}
+	return lines
+}
+
 // isEvent reports whether a trace line is a scheduled event, as opposed to one of its effects.
 func isEvent(v *engine.TraceView) bool {
 	return isArrival(v) || v.EventKind() == engine.TraceSync || v.EventKind() == engine.TraceCheckpoint

@@ -17,7 +17,7 @@ func (d *Diagram) Sentences() string {
 	if d.Empty() {
 		return title + "\n" + notInTrace + "\n"
 	}
-	n := narrator{Diagram: d, lines: []string{title}, stepOfRow: map[int]int{}}
+	n := narrator{Diagram: d, lines: []string{title}, stepOfRow: map[int]int{}, isWritten: map[uint64]bool{}}
 	for _, c := range d.Columns {
 		n.lives = append(n.lives, c.Start)
 		if c.Start == Down {
@@ -53,6 +53,8 @@ type narrator struct {
 	numSteps int
 	// stepOfRow has the number of the last step in each row, by which an arrival refers to its send.
 	stepOfRow map[int]int
+	// isWritten has the records, by Item.Cause, whose append has had a step of its own.
+	isWritten map[uint64]bool
 	// lives has the state of each column, as far as the lines have told it.
 	lives []Life
 }
@@ -62,6 +64,9 @@ func (n *narrator) addRow(i int, row *Row) {
 	for k := range row.Items {
 		item := &row.Items[k]
 		text := n.describe(item)
+		if item.Kind == Written {
+			n.isWritten[item.Cause] = true
+		}
 		if item.Kind == Written || item.Kind == Synced {
 			if change := n.updateLife(item.From, row); change != "" {
 				text += ", and " + change
@@ -101,6 +106,8 @@ func (n *narrator) describe(item *Item) string {
 	switch {
 	case item.Kind == Written:
 		return node + " writes " + label + " to its log, not yet synced"
+	case item.Kind == Synced && item.IsUnforced && n.isWritten[item.Cause]:
+		return node + " syncs " + label + ", which was not forced"
 	case item.Kind == Synced && item.IsUnforced:
 		return node + " writes " + label + " to its log, not forced"
 	case item.Kind == Synced:

@@ -15,12 +15,13 @@ type Pos struct{ Line, Col int }
 
 // Statement is a parsed statement with its position and session.
 type Statement struct {
-	Pos     Pos
-	Session string // the session prefix in effect; "" means the current session
-	Arrow   bool   // an EXPECT that was written as `=>` after the previous statement
-	IsSaved bool   // the statement is in a script that SAVE wrote
-	Node    Stmt
-	Remark  string // the message of the warning about a probable typing mistake, or ""
+	Pos      Pos
+	Session  string // the session prefix in effect; "" means the current session
+	Arrow    bool   // an EXPECT that was written as `=>` after the previous statement
+	IsSaved  bool   // the statement is in a script that SAVE wrote
+	IsHidden bool   // LESSON runs the statement without showing it
+	Node     Stmt
+	Remark   string // the message of the warning about a probable typing mistake, or ""
 	// Txn, if not 0, is the ID in a statement such as COMMIT T1. It must be that of the session's open
 	// transaction.
 	Txn TxnID

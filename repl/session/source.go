@@ -338,6 +338,20 @@ func handleLesson(s *Sessions, call *callState, st lang.Lesson) *Error {
 	return failure
 }
 
+// markHidden sets IsHidden in the statements on the hidden lines of a lesson. Captions and questions are never hidden.
+func markHidden(statements []lang.Statement, lines []string) {
+	if !lesson.HasParagraphSteps(lines) {
+		return
+	}
+	for i, st := range statements {
+		switch st.Node.(type) {
+		case lang.Say, lang.Ask, lang.Pause:
+		default:
+			statements[i].IsHidden = st.Pos.Line <= len(lines) && lesson.IsHidden(lines[st.Pos.Line-1])
+		}
+	}
+}
+
 // withFirstNote returns a function like emit that adds a note to the first result.
 func withFirstNote(emit func(*Result), note string) func(*Result) {
 	pending := []string{note}

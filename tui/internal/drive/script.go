@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/repl/course/lesson"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/util/text/textfile"
@@ -139,15 +140,8 @@ func (s *Script) hideAnswers() {
 	}
 }
 
-// paragraphDirective is the comment with which a script chooses its own steps. A step is then
-// everything up to the next blank line, PAUSE or ASK. Its SAYs form one caption, which appears
-// together with the results.
-const paragraphDirective = "# steps: paragraphs"
-
 func (s *Script) findSteps() {
-	s.byParagraph = slices.ContainsFunc(s.lines, func(line string) bool {
-		return strings.TrimSpace(line) == paragraphDirective
-	})
+	s.byParagraph = lesson.HasParagraphSteps(s.lines)
 	if s.byParagraph {
 		for i, st := range s.stmts {
 			if i == 0 || isPause(s.stmts[i-1]) || s.followsBlankLine(st, s.stmts[i-1]) {
@@ -210,7 +204,7 @@ func (s *Script) startsCaption(i int, g stmtGroup) bool {
 	return i == g.from || isEmpty
 }
 
-// In a script with captions but without the paragraphDirective, one key press can still run several
+// In a script with captions but without paragraph steps, one key press can still run several
 // groups. A setup statement runs together with the group after it, because it only prepares that
 // group. Consecutive tables appear together, because a caption that follows explains them all.
 
@@ -262,17 +256,13 @@ func (s *Script) upcoming(i int) string {
 	return ""
 }
 
-// hiddenDirective ends a line that only prepares the cluster or checks a result, in a script with
-// the paragraphDirective. Its statements run, but the dashboard shows no result of theirs. At the
-// start of a step, it does not show their events either.
-const hiddenDirective = "# hidden"
-
-// isHidden reports whether a statement of the script is on a line with the hiddenDirective.
+// isHidden reports whether a statement of the script is on a hidden line. The dashboard shows no
+// result of it, and at the start of a step none of its events either.
 func (s *Script) isHidden(st lang.Statement) bool {
 	return !isNarration(st.Node) && s.isLineHidden(st.Pos.Line)
 }
 
-// isLineHidden reports whether a line, counted from 1, has the hiddenDirective.
+// isLineHidden reports whether a line, counted from 1, is hidden.
 func (s *Script) isLineHidden(line int) bool {
-	return s.byParagraph && strings.HasSuffix(strings.TrimSpace(s.lines[line-1]), hiddenDirective)
+	return s.byParagraph && lesson.IsHidden(s.lines[line-1])
 }

@@ -44,8 +44,9 @@ type Admin struct {
 	replicated  bool
 	crashPoints []crashPoint // every KILL ... AT, in the order of engine.ArmedCrashPointView.Number
 	breakpoints []warning.Trigger
-	noVoter     string // the node of the latest VOTE NO
-	hintChecks  int    // the commits that PlacementHint has examined
+	restarted   []string // the nodes of the latest RECOVER ALL
+	noVoter     string   // the node of the latest VOTE NO
+	hintChecks  int      // the commits that PlacementHint has examined
 
 	// heuristicCommits holds the names of the transactions that RESOLVE was told to commit.
 	heuristicCommits map[string]bool

@@ -10,7 +10,6 @@ import (
 	"conclave/engine/errcode"
 	"conclave/engine/view"
 	"conclave/explain/txnname"
-	"conclave/repl/diagnosis"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
@@ -117,7 +116,7 @@ func (a *Admin) Deliver(call *stmt.Call, st lang.Deliver) *result.Error {
 	from := a.cluster.TraceTotal()
 	err := a.act(call, func() error { return a.cluster.Deliver(uint64(st.Message)) })
 	if err == nil {
-		call.Tell(diagnosis.Happened(a.cluster, from)...)
+		call.Tell(a.describeEvents(call, from)...)
 	}
 	return adviseRepeat(call, err)
 }
@@ -236,7 +235,8 @@ func (a *Admin) Recover(st lang.Recover) *engine.Ticket {
 	if !st.All {
 		return a.cluster.SubmitRecover(validOrFirstInvalid(names(st.Nodes()), a.downNodes())...)
 	}
-	return a.cluster.SubmitRecover(a.downNodes()...)
+	a.restarted = a.downNodes()
+	return a.cluster.SubmitRecover(a.restarted...)
 }
 
 // downNodes returns the nodes that are down, and not yet recovering.
@@ -279,6 +279,37 @@ func (a *Admin) describeRecovery(r *result.Result) {
 		r.Told[0] += "; in doubt: " + strings.Join(doubt, ", ")
 	}
 	r.Told = append(r.Told, a.cluster.TornTails()...)
+	if st, is := r.Stmt.(lang.Recover); is && st.All {
+		requested = a.restarted
+	}
+	for _, node := range requested {
+		if replay := a.describeReplay(node); replay != "" {
+			r.LinearOnly = append(r.LinearOnly, replay)
+		}
+	}
+}
+
+// describeReplay says what a node has read at its latest restart, which is the log before its latest RecordStart. It
+// returns "" if the node is down, or if a checkpoint has dropped that record.
+func (a *Admin) describeReplay(node string) string {
+	const maxRecordsSinceRestart = 200
+	summary, err := a.cluster.NodeSummary(node, engine.SummaryLimits{Records: maxRecordsSinceRestart})
+	if err != nil || summary.State == view.NodeDown {
+		return ""
+	}
+	for _, record := range slices.Backward(summary.Log) {
+		if record.Type != view.RecordStart {
+			continue
+		}
+		// The first LSN of the whole log is 1 unless there is a checkpoint.
+		first := summary.Log[0].LSN - summary.LogBefore
+		replayed := "replayed " + phrase.Count(int(record.LSN-first), "log record")
+		if first > 1 {
+			return node + " loaded checkpoint, " + replayed
+		}
+		return node + " " + replayed
+	}
+	return ""
 }
 
 // inDoubt lists the transactions that are in doubt on live nodes, each with those nodes, for a sentence of r.

@@ -84,7 +84,7 @@ func (a *Admin) eventDescriber(call *stmt.Call) func(engine.StepView) []string {
 	held, _ := a.cluster.PausedAt()
 	isAtStop := a.cluster.Tooling().AtStop()
 	return func(v engine.StepView) []string {
-		sentences := diagnosis.Happened(a.cluster, v.Lines...)
+		sentences := a.describeEvents(call, v.Lines...)
 		if len(sentences) > 0 && held.Now {
 			sentences[0] = "continuing from the breakpoint"
 		} else if len(sentences) > 0 && isAtStop {
@@ -92,6 +92,14 @@ func (a *Admin) eventDescriber(call *stmt.Call) func(engine.StepView) []string {
 		}
 		return sentences
 	}
+}
+
+// describeEvents is diagnosis.Happened. It marks the crash points that are not armed, which linear text omits.
+func (a *Admin) describeEvents(call *stmt.Call, events ...uint64) []string {
+	if len(events) > 0 {
+		call.Result.ScreenOnly = diagnosis.PassedPoints(a.cluster, events[0])
+	}
+	return diagnosis.Happened(a.cluster, events...)
 }
 
 // stepNode runs the next local event of a node, or fires one of its timers.
@@ -110,7 +118,7 @@ func (a *Admin) stepNode(call *stmt.Call, st lang.Step) *result.Error {
 	case err != nil:
 		return adviseRepeat(call, errs.From(err))
 	case v.Taken > 0:
-		call.Tell(diagnosis.Happened(a.cluster, v.Lines...)...)
+		call.Tell(a.describeEvents(call, v.Lines...)...)
 	case st.Range != "":
 		call.Tell(fmt.Sprintf("no timer of %s runs on %s", st.Range, st.Node))
 	case st.Timer != "":

@@ -84,7 +84,7 @@ func (in *Inspector) statusNote(status *engine.StatusView) string {
 		note += "; "
 	}
 	if down := DeadNodes(in.Store); down != nil {
-		return note + phrase.Who(down, "is", "are") + " down, so STATUS knows less than WHY " + phrase.Txn(t.ID)
+		return note + phrase.Who(down, "is", "are") + " down, so this is what running nodes know: see WHY " + phrase.Txn(t.ID)
 	}
 	return note + "the logs show less than the trace: see WHY " + phrase.Txn(t.ID)
 }
