@@ -7,7 +7,9 @@ import (
 	tea "github.com/charmbracelet/bubbletea"
 
 	"conclave/repl/course/webpage"
+	"conclave/repl/result"
 	"conclave/tui/internal/layout"
+	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 )
 
@@ -18,6 +20,10 @@ type pageModel struct {
 	dash    *model
 	page    *webpage.Page
 	welcome *welcome // nil on the other pages
+
+	// revision is webpage.View.Revision. lastResult and lastTable are what it has last counted.
+	revision              int
+	lastResult, lastTable *result.Result
 }
 
 func newPageModel(m *model, page *webpage.Page) *pageModel {
@@ -87,6 +93,10 @@ func (p *pageModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		cmd = tea.Batch(p.dash.finishAnimation(), p.handleAction(action))
 	} else {
 		_, cmd = p.dash.Update(msg)
+	}
+	// The overlay of a refused paste may replace one with the same text.
+	if key, isKey := msg.(tea.KeyMsg); isKey && key.Paste && p.dash.overlays.isOpen() {
+		p.revision++
 	}
 	if p.welcome != nil {
 		cmd = tea.Batch(cmd, p.welcome.afterUpdate())
@@ -164,6 +174,21 @@ func (p *pageModel) pressFaultButton(statement string) tea.Cmd {
 	return p.dash.pressButton(statement)
 }
 
+// countNewResults advances the revision if a statement has run since the last call.
+func (p *pageModel) countNewResults(step *scene.Step) {
+	var table *result.Result
+	if len(step.Tables) > 0 {
+		table = step.Tables[len(step.Tables)-1]
+	}
+	hasNewResult := step.Facts.LatestResult != nil && step.Facts.LatestResult != p.lastResult
+	hasNewTable := table != nil && table != p.lastTable
+	if hasNewResult || hasNewTable {
+		p.revision++
+	}
+	p.lastResult = step.Facts.LatestResult
+	p.lastTable = table
+}
+
 // View sends the panel its content, and renders the rest.
 func (p *pageModel) View() string {
 	// The welcome draws nothing before its transfer has begun, or an empty cluster would flash up.
@@ -173,6 +198,7 @@ func (p *pageModel) View() string {
 	}
 	p.dash.ui.State.HidesCaption = p.showsScript()
 	s := p.dash.displayedScene()
+	p.countNewResults(&s.Step)
 	view := p.panelView(s)
 	p.page.Show(view)
 	p.dash.ui.Hints = p.dash.hints()

@@ -37,6 +37,8 @@ func (p *pageModel) panelView(s *scene.Scene) webpage.View {
 	view := webpage.View{
 		Results:     describeResults(s, note),
 		Nodes:       describeNodes(s),
+		Overlay:     p.describeOverlay(),
+		Revision:    p.revision,
 		IsDashboard: true,
 		IsPlaying:   s.Mode == scene.Playing,
 		// Unless the dashboard uses tab, that key moves the browser's focus.
@@ -47,6 +49,10 @@ func (p *pageModel) panelView(s *scene.Scene) webpage.View {
 		view.Buttons = p.panelButtons()
 	}
 	account := s.Step.Facts.Account
+	// The key e shows the steps of the account.
+	if account != nil && p.dash.ui.State.ShowsSteps {
+		view.Results = append([]string{account.InWords().Text()}, view.Results...)
+	}
 	switch {
 	case p.welcome != nil:
 		// Typing leaves the guided transfer for the prompt.
@@ -72,6 +78,33 @@ func (p *pageModel) panelView(s *scene.Scene) webpage.View {
 	}
 	return view
 }
+
+// describeOverlay returns the text of the top overlay if that is the help or a message, and otherwise nil.
+func (p *pageModel) describeOverlay() (list []string) {
+	overlays, ui := p.dash.overlays, &p.dash.ui
+	addHints := func(hints []screen.Hint) {
+		for _, hint := range hints {
+			list = append(list, sentence(keyNames.Replace(hint.Key)+": "+hint.Words))
+		}
+	}
+	switch {
+	case overlays.isTop(screen.Words):
+		list = append([]string{sentence(overlays.top().Title)}, overlays.top().Text...)
+	case overlays.isTop(screen.HelpKeys):
+		list = []string{"Help."}
+		addHints(ui.State.Terms)
+		for _, group := range ui.Help {
+			list = append(list, sentence(group.Title))
+			addHints(group.Keys)
+		}
+	default:
+		return nil
+	}
+	return append(list, "Escape closes this.")
+}
+
+// keyNames names the keys that the help has as symbols.
+var keyNames = strings.NewReplacer("↑", " up arrow ", "↓", " down arrow ", "←", " left arrow ", "→", " right arrow ")
 
 // panelButtons returns the panel's buttons for the faults that apply now, such as KILL n1, and for
 // going back.

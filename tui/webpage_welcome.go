@@ -229,17 +229,29 @@ func (w *welcome) balances() string {
 		return ""
 	}
 	// coins has only the usable balances: on a live node, and without an undecided write.
-	coins := map[string]string{}
+	coins, isDeleted := map[string]string{}, map[string]bool{}
 	for _, n := range w.m.scene.Nodes {
 		for _, k := range n.Keys {
 			if !isDown(n) && k.Intent == nil && len(k.Versions) > 0 {
 				newest := k.Versions[0]
 				coins[k.Name] = newest.Value
+				isDeleted[k.Name] = newest.Deleted
 			}
 		}
 	}
+	describe := func(key, owner string) string {
+		switch {
+		case isDeleted[key]:
+			return owner + "'s account is deleted."
+		case coins[key] == "":
+			return "No one can use " + owner + "'s coins for now."
+		}
+		return owner + " has " + coins[key] + " coins."
+	}
 	bob, joe := coins["bob"], coins["joe"]
 	switch {
+	case isDeleted["bob"] || isDeleted["joe"]:
+		return describe("bob", "Bob") + " " + describe("joe", "Joe")
 	case bob != "" && joe != "" && w.txnAccount().State == txntrace.Committed:
 		return fmt.Sprintf("Bob now has %s coins, and Joe has %s.", bob, joe)
 	case bob != "" && joe != "":

@@ -98,7 +98,7 @@ func (an analyzer) readScript(
 	if l, findErr := lesson.Find(lesson.Course(an.config.Lessons), file); findErr == nil {
 		return l.File(), l.Source, nil
 	}
-	return "", nil, errs.New(errcode.IO, "cannot read %s: %s.", path, errs.Reason(err))
+	return "", nil, unreadableFile(path, err)
 }
 
 // Script is a parsed file.

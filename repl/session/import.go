@@ -82,8 +82,7 @@ func (s *Sessions) readImport(call *callState, st lang.Import) *journal.Import {
 	}
 	got.Source = src
 	if err != nil {
-		got.Err = errs.New(errcode.IO, "cannot read %s: %s.", stmt.Path(call.Place, st.File),
-			errs.Reason(err))
+		got.Err = unreadableFile(stmt.Path(call.Place, st.File), err)
 		return got
 	}
 	defer func() {

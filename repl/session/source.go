@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -99,7 +100,7 @@ func handleSource(s *Sessions, call *callState, st lang.Source) *Error {
 	defer s.sources.leave()
 	src, err := s.config.ReadFile(path)
 	if err != nil {
-		return errs.New(errcode.IO, "cannot read %s: %s.", path, errs.Reason(err))
+		return unreadableFile(path, err)
 	}
 	if p := s.practiceAt(-1); p != nil { // a saved file continues the exercise
 		src = p.WithoutSetup(src)
@@ -270,6 +271,15 @@ func (f sourcedFile) adviseAfterStop(err *Error, report ScriptReport) *Error {
 	return err.Advise("%s", strings.Join(lines, " "))
 }
 
+// unreadableFile returns the error of a statement that cannot read its file.
+func unreadableFile(path string, err error) *Error {
+	e := errs.New(errcode.IO, "cannot read %s: %s.", path, errs.Reason(err))
+	if webpage.Current != nil && errors.Is(err, fs.ErrNotExist) {
+		e.Advise("Press Add file, below the terminal, or drop the file on the page.")
+	}
+	return e
+}
+
 func interruptedFile(path string) *Error {
 	return errs.New(errcode.Unavailable, "interrupted: the rest of %s did not run.", path)
 }
@@ -331,6 +341,10 @@ func handleLesson(s *Sessions, call *callState, st lang.Lesson) *Error {
 		name = fmt.Sprintf("lesson %d, %s", l.Number, l.Name)
 	}
 	call.Tell("end of " + name + ": you can continue on its cluster")
+	// A built-in lesson shows its hidden lines, which say what the dashboard has on its cards.
+	if l.IsOwn {
+		markHidden(statements, strings.Split(string(l.Source), "\n"))
+	}
 	failure := sourcedFile{s, call, path}.run(statements)
 	if canReturn {
 		call.noteReplacedWork(s, "lesson")

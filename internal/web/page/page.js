@@ -1,7 +1,7 @@
 // The page: it runs the program in a worker, as the address asks, and connects it with the terminal, the
 // panel and the stored work.
 
-import { button, mayFocus, messageOf, onPress, part } from "./dom.js";
+import { button, element, mayFocus, messageOf, onPress, part } from "./dom.js";
 import { allowDownloads, download, offerDownload } from "./downloads.js";
 import { findEarlierWork } from "./earlier.js";
 import { showExercise } from "./exercise.js";
@@ -22,11 +22,13 @@ const unstoredNote = "Your statements act on this transfer's cluster, which is n
 let worker;
 /** The running link: its fragment, and its command line. */
 let running = { fragment: "", args: /** @type {string[]} */ ([]) };
+/** The fragment of the running link without its --step. */
+let fragmentOfStart = "";
 /** @type {Work | undefined} nothing for a lesson */
 let work;
 /** @type {(() => void) | undefined} ends a wait for the program to report its work */
 let onWorkReported;
-/** @type {Files} dropped and saved files, which a new start keeps */
+/** @type {Files} added and saved files, which a new start keeps */
 const userFiles = new Map();
 /** @type {Run | undefined} the running exercise, with the files that its rubric may need */
 let exercise;
@@ -66,12 +68,15 @@ async function mayLeave(fragment) {
 /** Starts what the page's address asks for, unless the user prefers to stay. */
 async function followAddress() {
   const isRevisit = history.state !== null; // by the browser's Back or Forward
-  if (await mayLeave(location.hash.slice(1))) await start({ keepsPlace: isRevisit });
+  if (await mayLeave(location.hash.slice(1))) await start({ keepsPlace: true, prefersLinkedStep: !isRevisit });
   else history.pushState("visited", "", "#" + running.fragment);
 }
 
-/** Stops the running program, and starts what the page's address asks for. */
-async function start({ keepsPlace = false } = {}) {
+/**
+ * Stops the running program, and starts what the page's address asks for. With keepsPlace, a lesson continues
+ * where this tab has left it, unless prefersLinkedStep is set and the address names a step.
+ */
+async function start({ keepsPlace = false, prefersLinkedStep = false } = {}) {
   worker?.terminate();
   const started = (worker = new Worker("worker.js", { type: "module" }));
   started.onerror = ({ message }) => worker === started &&
@@ -94,11 +99,14 @@ async function start({ keepsPlace = false } = {}) {
     const run = await decodeLink(isWelcome ? welcomeLink : running.fragment);
     offer = offers.reload;
     if (worker === started) running.args = run.args;
+    const { step: linkedStep, rest } = splitStep(run.args);
+    const withoutStep = linkedStep > 0 ? await encodeLink({ args: rest, files: run.files }) : running.fragment;
     const compiled = await program;
     const index = await site;
     const slot = isWelcome ? "" : slotOf(run, index);
     const earlier = await findEarlierWork(slot, run);
     if (worker !== started) return;
+    fragmentOfStart = withoutStep;
     started.onmessage = ({ data }) => worker === started && receive(data);
     const command = run.args.slice(run.args[0] === "resume" ? run.args.indexOf("--") + 1 : 0);
     exercise = command.includes("--start") ? { args: command, files: run.files } : undefined;
@@ -109,7 +117,8 @@ async function start({ keepsPlace = false } = {}) {
     run.files = new Map([...encodeFiles(index.files), ...userFiles, ...run.files, ...encodeFiles(stored)]);
     const state = Object.fromEntries(["history", "history.lessons"].map((name) => [name, storage.get(name)]));
     const linkedPlace = takeLinkedPlace(run);
-    const place = (keepsPlace && !run.args.includes("--play") && places.get(running.fragment)) || linkedPlace;
+    const startsAsLinked = run.args.includes("--play") || (prefersLinkedStep && linkedStep > 0);
+    const place = (keepsPlace && !startsAsLinked && places.get(running.fragment)) || linkedPlace;
     const script = work && (stored["session.kv"] ?? "");
     fit();
     send({ type: "theme", isLight: prefersLight.matches });
@@ -268,7 +277,10 @@ function updateTask(reported) {
 function updateView(reported) {
   view = reported;
   usesTab.onDashboard = Boolean(view.usesTab);
-  if (view.lesson) places.set(running.fragment, view.lesson);
+  if (view.lesson) {
+    places.set(running.fragment, view.lesson);
+    places.set(fragmentOfStart, view.lesson); // the menu's link names no step
+  }
   showView(view);
 }
 
@@ -318,10 +330,10 @@ async function copySessionLink({ files, error }) {
   await copy(url.href, "link to this session");
 }
 
-/** @param {File[]} dropped */
-async function addFiles(dropped) {
+/** @param {File[]} files */
+async function addFiles(files) {
   const remarks = [];
-  for (const file of dropped) {
+  for (const file of files) {
     const { name } = file;
     const buffer = file.size <= 64e6 && (await file.arrayBuffer().catch(() => null)); // fails for a folder
     if (!buffer) {
@@ -368,6 +380,12 @@ terminal.onData(sendInput);
 terminal.onResize(() => send({ type: "resize", size: size() }));
 prefersLight.addEventListener("change", () => send({ type: "theme", isLight: prefersLight.matches }));
 
+const filePicker = element("files", HTMLInputElement);
+filePicker.addEventListener("change", () => {
+  void addFiles([...(filePicker.files ?? [])]);
+  filePicker.value = ""; // or choosing the same file again would be no change
+});
+
 const actions = {
   back: () => act("back"),
   play: () => act("play"),
@@ -375,7 +393,8 @@ const actions = {
     followOutput();
     enterLine(part("example").textContent ?? "");
   },
-  again: () => start(),
+  again: () => open(fragmentOfStart),
+  add: () => filePicker.click(),
   restart: offers.restart.run,
   switch() {
     if (isDashboard()) act("quit");

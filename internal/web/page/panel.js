@@ -20,6 +20,9 @@ let awaitsAnswer = false;
 /** The step of the lesson, and that at which Next was last pressed. */
 const steps = { shown: 0, pressedAt: -1 };
 
+/** What the live region of the results has last said. */
+let announced = { revision: 0, text: "" };
+
 /** Returns words that a phone has no room for. */
 const wide = (/** @type {string} */ text) => create("span", { className: "wide" }, text);
 
@@ -106,7 +109,6 @@ export function showView(view) {
   const caption = [...(lesson?.caption ?? welcome?.caption ?? []), "", question?.text ?? ""];
   const hasNewCaption = fill("caption", ...layOut(caption, { paragraphEnd: /[.?!:]$/, run: (text) => act?.("run", text) }));
   if (hasNewCaption || (hasNewAccount && mode !== "exercise")) part("reading").scrollTop = 0;
-  showQuestion(question, lesson?.isOffScript);
   fill("score", lesson?.score ? `Your score: ${lesson.score}.` : "");
   const offerButtons = offers.map(({ label, name, text }) => newButton({ label, run: () => act?.(name, text) }));
   if (lesson?.isOffScript) offerButtons.push(newButton({ label: "Undo my changes", run: () => act?.("return", "") }));
@@ -123,11 +125,30 @@ export function showView(view) {
   fill("nodes", ...nodes.map((text) => create("li", {}, text)));
   // A screen reader must not talk over the first page, or report each message of a commit.
   part("caption").ariaLive = mode === "welcome" && view.isPlaying ? "off" : "polite";
-  if (!view.isPlaying && !welcome) fill("announcement", results.join(" "));
+  announce(view);
+
+  // This comes last, so that nothing scrolls the choices out of view.
+  if (showQuestion(question, lesson?.isOffScript) || hasNewCaption) revealQuestion(question);
+  fill("directions", awaitsAnswer ? directionsFor(question?.choices ?? [], isDashboard) : "");
 
   const isFocusLost = hadFocus && !(focused?.isConnected && !focused.closest("[hidden], :disabled"));
   if (hadFocus && awaitsAnswer && (!wasAsking || isFocusLost)) part("question").focus({ preventScroll: true });
   else if (isFocusLost) focusFallbacks.map(part).find((e) => !e.closest("[hidden], :disabled"))?.focus();
+}
+
+/**
+ * Makes a screen reader speak the overlay, or else the results. While a lesson plays, it speaks only new results.
+ * @param {View} view
+ */
+function announce({ overlay, results = [], revision = 0, lesson, isPlaying, isWelcome }) {
+  const isNew = revision !== announced.revision;
+  const isQuiet = isWelcome || (isPlaying && !(lesson && isNew));
+  if (isQuiet && !overlay) return;
+  const text = (overlay ?? results).join(" ");
+  if (!isNew && text === announced.text) return;
+  announced = { revision, text };
+  // A new element is spoken even if it has the text of the old one.
+  part("announcement").replaceChildren(create("span", {}, text));
 }
 
 /** Scrolls the panel to an element, but not beyond the top of another. */
@@ -164,7 +185,28 @@ function showLesson({ lesson, question, isDashboard, isPlaying }) {
   Object.assign(button("back"), { hidden: !isDashboard, disabled: lesson.step === 0 });
 }
 
-/** @param {Question | undefined} question */
+/**
+ * Tells a screen reader how to answer.
+ * @type {(choices: string[], isDashboard?: boolean) => string}
+ */
+function directionsFor(choices, isDashboard) {
+  const target = choices.length > 0 ? "the choices" : "the field for your answer";
+  const way = `From the terminal, press Shift-Tab until you reach ${target}.`;
+  if (choices.length === 0) return way;
+  return `Choices: ${choices.join("; ")}. ${way}${isDashboard ? " Or pick one there with the down arrow, and press Enter." : ""}`;
+}
+
+/** Scrolls the choices into view, or the feedback once there is an answer. */
+function revealQuestion(/** @type {Question | undefined} */ question) {
+  if (!question) return;
+  reveal("choices", "choices");
+  if (question.answer) reveal("feedback", "feedback");
+}
+
+/**
+ * Shows a question, and reports whether it has changed.
+ * @param {Question | undefined} question
+ */
 function showQuestion(question, isOffScript = false) {
   const { choices = [], picked = -1, answer = "", isRight = false, solution = "" } = question ?? {};
   awaitsAnswer = Boolean(question) && answer === "";
@@ -179,12 +221,11 @@ function showQuestion(question, isOffScript = false) {
   };
   const hasChanged = fill("choices", ...choices.map((choice, i) =>
     onPress(create("button", { className: classOf(choice, i), disabled: !awaitsAnswer }, choice), () => submit(choice))));
-  if (hasChanged) reveal("choices", picked < 0 && awaitsAnswer ? "caption" : "choices");
   const correction = isOffScript ? "Without your change, the answer is" : "Wrong. The answer is";
   const feedback = isRight ? `Right: ${answer}.` : `${correction}: ${solution}.`;
   const selection = picked >= 0 ? `Enter answers: ${choices[picked]}.` : "";
   part("feedback").className = answer ? verdict : "unseen";
-  if (fill("feedback", answer ? feedback : selection) && answer) reveal("feedback", "feedback");
+  return fill("feedback", answer ? feedback : selection) || hasChanged;
 }
 
 /** @param {string} answer */

@@ -363,3 +363,125 @@ test("on a phone the dashboard starts without asking for more columns", async ()
   assert.match(output, /kv>/);
   assert.doesNotMatch(output, /60 columns/);
 });
+
+/**
+ * Records what a screen reader would speak: the text that is added to a live region.
+ * @param {import("playwright-core").Page} page
+ */
+async function listen(page) {
+  /** @type {string[]} */
+  const spoken = [];
+  await page.exposeFunction("speak", (/** @type {string} */ text) => spoken.push(text));
+  await page.evaluate(() => {
+    const { speak } = /** @type {{ speak: (text: string) => void }} */ (/** @type {unknown} */ (window));
+    for (const region of document.querySelectorAll("[aria-live], [role=status], [role=alert]")) {
+      new MutationObserver(() => region.ariaLive !== "off" && region.textContent && speak(region.textContent))
+        .observe(region, { childList: true, subtree: true });
+    }
+  });
+  /** Waits for speech that matches, and forgets it with all that came before. */
+  return async (/** @type {RegExp} */ pattern) => {
+    const deadline = Date.now() + 60_000;
+    while (!spoken.some((text) => pattern.test(text))) {
+      assert.ok(Date.now() < deadline, `no ${pattern} in:\n${spoken.join("\n")}`);
+      await page.evaluate(() => new Promise(requestAnimationFrame));
+    }
+    spoken.splice(0, spoken.findIndex((text) => pattern.test(text)) + 1);
+  };
+}
+
+test("a repeated result, a refused paste, and the answers to e and ? are announced", async () => {
+  const { page, dashboard } = await visit("#run=dash");
+  await dashboard();
+  const hears = await listen(page);
+  await page.keyboard.type("GET bob\n");
+  await hears(/main ran GET bob/);
+  for (let i = 0; i < 2; i++) {
+    await page.keyboard.type("SHOW latency\n");
+    await hears(/^main ran SHOW latency/);
+  }
+  await page.keyboard.type("BEGIN ON n3; PUT bob 1; PUT joe 2; COMMIT\n");
+  await hears(/ran COMMIT: committed/);
+  await page.keyboard.press("Escape");
+  await page.locator(".xterm-rows", { hasText: "? keys" }).waitFor({ state: "attached" });
+  await page.keyboard.press("e");
+  await hears(/committed[^]*1\. [^]*2\. /);
+  await page.keyboard.press("?");
+  await hears(/^Help\..*e: explain why/);
+  for (let i = 0; i < 2; i++) {
+    await page.locator(".xterm-helper-textarea").evaluate((field) => {
+      const clipboardData = new DataTransfer();
+      clipboardData.setData("text/plain", "PUT a 1\nPUT b\nPUT c 3\n");
+      field.dispatchEvent(new ClipboardEvent("paste", { clipboardData }));
+    });
+    await hears(/^paste refused\..*line 2/);
+  }
+});
+
+test("the step, the way to the choices, a table, and results during Play are announced", async () => {
+  const { page, says, press } = await visit("#run=dash+in-doubt+--step+2");
+  await says("Step 2 of");
+  const hears = await listen(page);
+  await press("Next");
+  await hears(/Step 3 of/);
+  await hears(/Choices: outcome unknown; committed; aborted\..*Shift-Tab/);
+  await page.keyboard.press("ArrowDown");
+  await page.keyboard.press("Enter");
+  await hears(/Right: outcome unknown/);
+  await press("Play");
+  await hears(/alice ran COMMIT: outcome unknown/);
+  await hears(/node n3; record COMMIT/);
+});
+
+test("a button adds a file, and the error of SOURCE names it", async () => {
+  const { page, shows, enter, notifies } = await visit("#run=");
+  await shows("kv>");
+  await enter("SOURCE mine.kv", "Press Add file");
+  const hears = await listen(page);
+  const chooser = page.waitForEvent("filechooser");
+  await page.keyboard.press("Shift+Tab");
+  await page.locator("#add").press("Enter");
+  await (await chooser).setFiles({ name: "mine.kv", mimeType: "text/plain", buffer: Buffer.from("PUT bob 4711\n") });
+  await notifies("Added mine.kv");
+  await hears(/Added mine.kv/);
+  await enter("SOURCE mine.kv", "4711");
+});
+
+test("the first page announces a deleted account", async () => {
+  const { page, press, says } = await visit("", { reducedMotion: "reduce" });
+  await press("Let it commit");
+  await says("Bob now has 3 coins");
+  const hears = await listen(page);
+  await page.locator(".xterm-helper-textarea").focus();
+  await page.keyboard.type("DEL bob\n");
+  await hears(/Bob's account is deleted\. Joe has 9 coins\./);
+});
+
+test("the menu returns to a lesson's place, and Start again to its start", async () => {
+  const { page, says, press, choose } = await visit("#run=dash+in-doubt+--step+1");
+  await says("Step 1 of");
+  await press("Next");
+  await says("Step 2 of");
+  await choose(/ hello$/);
+  await says("Lesson 1 ·");
+  await choose(/ in-doubt$/);
+  await says(/Lesson 10 · Step 2 of/);
+  await page.goto(`${base}#run=dash+in-doubt+--step+${await page.locator("#steps").getAttribute("max")}`);
+  await press("Start again");
+  await says(/Lesson 10 · \d+ steps/);
+});
+
+test("a small phone shows the choices of a long question, and the button for files", async () => {
+  const { page, says, press } = await visit("#run=dash+in-doubt+--step+14", { ...phone, viewport: { width: 320, height: 568 } });
+  await says("Step 14 of");
+  await press("Next");
+  await says("Step 15 of");
+  /** @type {(outer: string, inner: string) => Promise<void>} */
+  async function checkContains(outer, inner) {
+    const [a, b] = [await page.locator(outer).boundingBox(), await page.locator(inner).boundingBox()];
+    assert.ok(a && b && b.y >= a.y && b.y + b.height <= a.y + a.height && b.x + b.width <= a.x + a.width, JSON.stringify([inner, a, b]));
+  }
+  await checkContains("#reading", "#choices");
+  await checkContains("body", "#add");
+  await checkContains("body", "#larger");
+});

@@ -85,6 +85,11 @@ type View struct {
 	Account  *Account  `json:"account,omitempty"` // of what has happened after the user's own statements
 	Welcome  *Welcome  `json:"welcome,omitempty"`
 
+	// Overlay has the text of the box that covers the dashboard, such as the help, in sentences.
+	Overlay []string `json:"overlay,omitempty"`
+	// Revision changes with each new result or overlay, even if its text is that of the last.
+	Revision int `json:"revision"`
+
 	IsDashboard bool `json:"isDashboard"`
 	IsPlaying   bool `json:"isPlaying"`
 	IsWelcome   bool `json:"isWelcome"` // a letter leaves the welcome for the prompt

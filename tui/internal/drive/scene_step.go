@@ -97,7 +97,7 @@ func (b *sceneBuilder) step(s *scene.Scene) scene.Step {
 		step.Omitted = max(d.numStepResults-len(d.recentResults), 0)
 	}
 	b.addResults(&step)
-	b.addPictureResults(&step)
+	b.addWholeResults(&step)
 	for _, c := range b.clients {
 		if len(c.Waits) > 0 {
 			step.Waiting = append(step.Waiting, c.Name)
@@ -176,10 +176,11 @@ func (b *sceneBuilder) focusOnLastCommit() {
 	}
 }
 
-// addPictureResults adds the results of the latest step whose text has a picture or a table.
-func (b *sceneBuilder) addPictureResults(step *scene.Step) {
+// addWholeResults adds the last result of the latest step, and those whose text has a picture or a table.
+func (b *sceneBuilder) addWholeResults(step *scene.Step) {
 	facts := &step.Facts
 	for _, r := range lastN(b.driver.recentResults, b.driver.numStepResults) {
+		facts.LatestResult = r
 		if r.Pieces != nil {
 			facts.PictureResults = append(facts.PictureResults, r)
 		}

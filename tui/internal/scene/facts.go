@@ -59,6 +59,8 @@ type Facts struct {
 	// ShorterStops has other wordings of Stop for a narrow screen, longest first.
 	ShorterStops []string
 
+	// LatestResult is the last result of the latest step, or nil.
+	LatestResult *result.Result
 	// PictureResults has the results of the latest step that have a picture, which the web page words.
 	PictureResults []*result.Result
 
