@@ -68,7 +68,7 @@ var timeRows = []Row{
 		Text: "Schedules a statement to run after a virtual delay, in this session or in the one " +
 			"named by its prefix. If that session is waiting then, the statement runs when the wait " +
 			"ends. Its result is printed, but EXPECT does not see it. Its error fails the script only if it violates " +
-			"an INVARIANT or is a CHECK: the statement during which it ran then returns that error. A CHECK that " +
+			"an INVARIANT, is a CHECK, or is a mistake such as NO_SUCH_NODE: the statement during which it ran then returns that error. A CHECK that " +
 			"never runs fails the script too. It is not retried, and is lost when the program exits, but not by KILL and RECOVER of a node. " +
 			"It still runs after a KILL of its client, and --json gives its result the line of the AFTER. " +
 			"It cannot advance time, replace the cluster or use a file. " +

@@ -146,7 +146,7 @@ type Anomaly struct {
 	CommonName   string // "stale read", "causal reverse" or "lost update" if Cycle does not show it, or ""
 	TextbookName string // the one name that a textbook gives it; if it is "", Name alone determines that
 
-	// LinearCycle is Cycle without arrows, as in "T1 to T2, rw x". It is nil if the anomaly has no edges.
+	// LinearCycle is Cycle without arrows, as in "T1 to T2, rw x".
 	LinearCycle []string
 
 	// Source is the anomaly as the engine has found it, with the edges that Cycle and Words describe.
@@ -158,6 +158,9 @@ func WordEdges(a *Anomaly, name func(txn uint64) string) {
 	a.LinearCycle = nil
 	for _, edge := range a.Source.Edges {
 		a.LinearCycle = append(a.LinearCycle, name(edge.From)+" to "+name(edge.To)+", "+edge.Label)
+	}
+	for _, fact := range a.Source.FactEdges {
+		a.LinearCycle = append(a.LinearCycle, name(a.Source.Txns[0])+" to "+fact.Target+", "+fact.Label)
 	}
 }
 

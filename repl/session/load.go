@@ -190,11 +190,18 @@ func (l *loadRun) limitMemory() {
 	}
 	l.bounded = true
 	l.sessions.cluster.SetKeepVersions(false)
-	keepsAll := set.History == settings.KeepAll && !l.sessions.config.Tooling.KeepsWholeHistory
-	if keepsAll && l.Begun >= l.nextCut {
-		l.sessions.cluster.Tooling().CheckAndDropHistory(loadHistoryLimit)
-		l.nextCut = l.Begun + loadHistoryLimit
+	if l.Begun >= l.nextCut {
+		l.cutHistory()
 	}
+}
+
+// cutHistory checks the history and drops its older part, unless the settings bound it or keep it whole.
+func (l *loadRun) cutHistory() {
+	s := l.sessions
+	if s.settings.History == settings.KeepAll && !s.config.Tooling.KeepsWholeHistory {
+		s.cluster.Tooling().CheckAndDropHistory(loadHistoryLimit)
+	}
+	l.nextCut = l.Begun + loadHistoryLimit
 }
 
 // end stops the load, restores the retention settings, and returns the report.
@@ -204,6 +211,7 @@ func (l *loadRun) end() *load.Report {
 	// Run the remaining foreground events. nil means that no particular ticket is awaited.
 	s.settle(nil)
 	if l.bounded {
+		l.cutHistory()
 		s.cluster.SetKeepVersions(!s.settings.GC)
 		l.call.Note("old versions and history were dropped; a high SET history n keeps them")
 		if hold, isHeld := s.jobs.OldestHold(); isHeld {

@@ -308,7 +308,6 @@ func (d *definer) createTableAs() {
 		d.fail(sqlerr.Unsupported("parameters in CREATE TABLE AS"))
 		return
 	}
-	d.lockWrittenInWith(st.Query)
 	d.isBinding = true
 	bound, err := bind.Bind(st.Query, d.names(), d.Env, nil)
 	d.isBinding = false

@@ -37,6 +37,8 @@ type Anomaly struct {
 	Words []string // one sentence for each edge
 	// Edges is Cycle as data. It is empty for an anomaly of one transaction, such as a lost write.
 	Edges []Edge `json:"-"`
+	// FactEdges is Cycle as data for an anomaly of one transaction.
+	FactEdges []FactEdge `json:"-"`
 
 	// CommonName is "stale read" or "causal reverse" for such a cycle of a strict level, "write skew"
 	// or "non-repeatable read" for such a cycle through a scan without a phantom, or "".

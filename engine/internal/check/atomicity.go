@@ -39,7 +39,7 @@ func (an *analysis) checkFinalState() {
 			an.reportTxn(Durability, tx, status.facts(tx)...)
 		case status.wrongTS != nowhere:
 			an.reportTxn(Atomicity, tx, fact{
-				"other time " + status.wrongTS.key + "-> " + status.wrongTS.node,
+				"other time " + status.wrongTS.key, status.wrongTS.node,
 				fmt.Sprintf("%s committed %s, but its write to %s has another timestamp on %s",
 					txnName(tx.ID), timestamp.Format(tx.Commit), status.wrongTS.key,
 					status.wrongTS.node),
@@ -62,8 +62,11 @@ func decisionFacts(records []Decision) (facts []fact) {
 	return facts
 }
 
-// fact is one piece of evidence in a report, as an edge and as a sentence.
-type fact struct{ edge, text string }
+// fact is one piece of evidence in a report, as an edge to a target and as a sentence.
+type fact struct{ label, target, text string }
+
+// FactEdge is a piece of evidence about one transaction, such as "at bob" with the target n1.
+type FactEdge struct{ Label, Target string }
 
 // reportTxn reports an anomaly of one transaction, unless one of that name has been reported.
 func (an *analysis) reportTxn(name string, tx *txn, facts ...fact) {
@@ -72,7 +75,8 @@ func (an *analysis) reportTxn(name string, tx *txn, facts ...fact) {
 	}
 	a := &Anomaly{Name: name, Txns: []uint64{tx.ID}}
 	for _, f := range facts {
-		a.Cycle = append(a.Cycle, txnName(tx.ID)+" -"+f.edge)
+		a.Cycle = append(a.Cycle, txnName(tx.ID)+" -"+f.label+"-> "+f.target)
+		a.FactEdges = append(a.FactEdges, FactEdge{f.label, f.target})
 		a.Words = append(a.Words, f.text)
 	}
 	an.found[name] = a
@@ -126,7 +130,7 @@ func (s *writeStatus) facts(tx *txn) (facts []fact) {
 	add := func(loc location, label, format string) {
 		if loc != nowhere {
 			facts = append(facts, fact{
-				label + " " + loc.key + "-> " + loc.node, fmt.Sprintf(format, id, loc.key, loc.node),
+				label + " " + loc.key, loc.node, fmt.Sprintf(format, id, loc.key, loc.node),
 			})
 		}
 	}
@@ -138,7 +142,7 @@ func (s *writeStatus) facts(tx *txn) (facts []fact) {
 	}
 	if tx.Answer == Committed || tx.Answer == Aborted {
 		facts = append(facts, fact{
-			"told-> " + tx.Answer.String(), id + " was reported as " + tx.Answer.String(),
+			"told", tx.Answer.String(), id + " was reported as " + tx.Answer.String(),
 		})
 	}
 	return facts
@@ -189,12 +193,12 @@ func (d *Decision) fact() fact {
 	}
 	if d.Guess {
 		return fact{
-			"guess " + word + "-> " + d.Node,
+			"guess " + word, d.Node,
 			fmt.Sprintf("heuristic decision: %s %s on %s", word, id, d.Node),
 		}
 	}
 	return fact{
-		"decision " + word + "-> " + d.Node,
+		"decision " + word, d.Node,
 		fmt.Sprintf("the decision on %s, logged on %s, is %s", id, d.Node, word),
 	}
 }

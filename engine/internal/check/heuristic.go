@@ -24,7 +24,7 @@ func (an *analysis) attributeToHeuristics() {
 				a := an.found[name]
 				a.Edges[i].heuristic = d
 				a.Words[i] = a.Edges[i].Explain(txnName)
-				an.reportTxn(Heuristic, &an.txns[t], d.fact(), fact{"causes-> " + name, fmt.Sprintf(
+				an.reportTxn(Heuristic, &an.txns[t], d.fact(), fact{"causes", name, fmt.Sprintf(
 					"RESOLVE did not commit %s at its real timestamp, which caused the %s", id, name)})
 				break
 			}

@@ -144,7 +144,7 @@ func (st *Store) RecordParts(t *node.Txn) {
 		for _, p := range t.Parts {
 			if writes := p.Batch.Writes; len(writes) > 0 {
 				written := part{rangeID: p.Addr.Range, key: writes[0].Key, isReported: p.Vote == txn.VoteYes}
-				written.isRejected = !written.isReported && !p.Pending
+				written.isRejected = !written.isReported && p.Answered
 				st.parts[t.ID] = append(st.parts[t.ID], written)
 			}
 		}

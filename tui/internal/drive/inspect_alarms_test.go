@@ -227,7 +227,14 @@ func (in *inspection) checkAlarms() {
 	partition := alarmf(diagram.Doubt, "network partition: %s", strings.Join(sides, "; "))
 	add(onlyIf(sides != nil, partition))
 	add(onlyIf(want == nil, ending))
-	in.equal("the alarms", in.s.Alarms, head(want, 6))
+	alarms := slices.Clone(in.s.Alarms)
+	for i, alarm := range alarms {
+		const drawing = "→├"
+		isWorded := alarm.LinearWords != "" && !strings.ContainsAny(alarm.LinearWords, drawing)
+		in.equal("an alarm has words for its drawing", isWorded, strings.ContainsAny(alarm.Words, drawing))
+		alarms[i].LinearWords = ""
+	}
+	in.equal("the alarms", alarms, head(want, 6))
 }
 
 func (in *inspection) wantSagaVerdict() scene.Alarm {
