@@ -2,7 +2,6 @@ package repl
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"conclave/engine/protocol/anomaly"
@@ -60,11 +59,7 @@ func (t *Text) appendAnomalies(dst []byte, r *session.Result) []byte {
 	head := label{red, r.Error.Code}
 	for i, a := range anomaly.CausesFirst(r.Anomalies, func(a result.Anomaly) string { return a.Name }) {
 		if t.IsLinear {
-			a.Cycle = slices.Clone(a.Cycle)
-			copy(a.Cycle, a.LinearCycle)
-			for k := range a.Cycle {
-				a.Cycle[k] += ":"
-			}
+			a = withoutArrows(a)
 		}
 		width := max(t.width()-sentenceColumn, 20)
 		for k, line := range anomalyLines(&a, anomaly.Lookup(a.Name).SummaryAfter(textbookName(&a)), width) {
@@ -76,4 +71,19 @@ func (t *Text) appendAnomalies(dst []byte, r *session.Result) []byte {
 		}
 	}
 	return t.appendNotes(dst, t.notesFor(r))
+}
+
+// withoutArrows returns an anomaly as linear text has it. An anomaly such as a partial commit has no edges but
+// facts, whose sentences say all that their arrows do.
+func withoutArrows(a result.Anomaly) result.Anomaly {
+	if a.LinearCycle == nil {
+		a.Cycle = a.Words
+		a.Words = nil
+		return a
+	}
+	a.Cycle = nil
+	for _, edge := range a.LinearCycle {
+		a.Cycle = append(a.Cycle, edge+":")
+	}
+	return a
 }
