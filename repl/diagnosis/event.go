@@ -60,20 +60,19 @@ func Happened(c Cluster, events ...uint64) []string {
 }
 
 // PassedPoints returns the lines of Happened, without their indentation, on crash points that a node has merely
-// passed: it has neither crashed nor paused there. first is the value of TraceTotal before the first event.
-func PassedPoints(c Cluster, first uint64) (lines []string) {
+// passed: it has not crashed there, and has no breakpoint there.
+// first is the value of TraceTotal before the first event.
+func PassedPoints(c Cluster, first uint64, hasBreakpoint func(node, point string) bool) (lines []string) {
 	n := int(c.TraceTotal() - first)
 	if n == 0 {
 		return nil
 	}
 	trace := c.Trace(n)
-	_, isPaused := c.PausedAt()
 	for i := range min(len(trace), maxHappenedLines) {
-		isLast := i == len(trace)-1
-		hasCrashed := !isLast && trace[i+1].EventKind() == engine.TraceCrash
-		hasPaused := isLast && isPaused
-		if trace[i].EventKind() == engine.TracePoint && !hasCrashed && !hasPaused {
-			lines = append(lines, sentence(&trace[i]))
+		v := &trace[i]
+		hasCrashed := i+1 < len(trace) && trace[i+1].EventKind() == engine.TraceCrash
+		if v.EventKind() == engine.TracePoint && !hasCrashed && !hasBreakpoint(v.Node, v.Event) {
+			lines = append(lines, sentence(v))
 		}
 	}
 	return lines

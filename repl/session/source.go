@@ -342,7 +342,7 @@ func handleLesson(s *Sessions, call *callState, st lang.Lesson) *Error {
 	}
 	call.Tell("end of " + name + ": you can continue on its cluster")
 	// A built-in lesson shows its hidden lines, which say what the dashboard has on its cards.
-	if l.IsOwn {
+	if isUsersFile {
 		markHidden(statements, strings.Split(string(l.Source), "\n"))
 	}
 	failure := sourcedFile{s, call, path}.run(statements)

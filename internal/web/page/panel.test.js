@@ -464,7 +464,7 @@ test("the menu returns to a lesson's place, and Start again to its start", async
   await says("Step 2 of");
   await choose(/ hello$/);
   await says("Lesson 1 ·");
-  await choose(/ in-doubt$/);
+  await choose(/^In doubt, with no one/);
   await says(/Lesson 10 · Step 2 of/);
   await page.goto(`${base}#run=dash+in-doubt+--step+${await page.locator("#steps").getAttribute("max")}`);
   await press("Start again");

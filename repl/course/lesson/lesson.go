@@ -30,7 +30,6 @@ type Lesson struct {
 	Name   string // the file name without .kv
 	Title  string // the rest of the heading
 	Source []byte
-	IsOwn  bool // it is the user's file, and not built in
 }
 
 // File returns the lesson's file name, as shown in results.

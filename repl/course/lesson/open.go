@@ -35,7 +35,6 @@ func openFile(name string, read func(path string) ([]byte, error)) (*Lesson, err
 		return nil, fmt.Errorf("cannot read %s: %w", name, paths.Cause(err))
 	}
 	l := Of(name, src)
-	l.IsOwn = true
 	return &l, nil
 }
 

@@ -3,6 +3,7 @@ package admin
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"conclave/engine"
@@ -97,9 +98,15 @@ func (a *Admin) eventDescriber(call *stmt.Call) func(engine.StepView) []string {
 // describeEvents is diagnosis.Happened. It marks the crash points that are not armed, which linear text omits.
 func (a *Admin) describeEvents(call *stmt.Call, events ...uint64) []string {
 	if len(events) > 0 {
-		call.Result.ScreenOnly = diagnosis.PassedPoints(a.cluster, events[0])
+		call.Result.ScreenOnly = diagnosis.PassedPoints(a.cluster, events[0], a.hasBreakpoint)
 	}
 	return diagnosis.Happened(a.cluster, events...)
+}
+
+func (a *Admin) hasBreakpoint(node, point string) bool {
+	return slices.ContainsFunc(a.breakpoints, func(b warning.Trigger) bool {
+		return b.Point == point && (b.Node == "" || b.Node == node)
+	})
 }
 
 // stepNode runs the next local event of a node, or fires one of its timers.
