@@ -180,12 +180,16 @@ func (p *pageModel) countNewResults(step *scene.Step) {
 	if len(step.Tables) > 0 {
 		table = step.Tables[len(step.Tables)-1]
 	}
-	hasNewResult := step.Facts.LatestResult != nil && step.Facts.LatestResult != p.lastResult
+	var latest *result.Result
+	if step.Facts.LatestResult != nil {
+		latest = step.Facts.LatestResult()
+	}
+	hasNewResult := latest != nil && latest != p.lastResult
 	hasNewTable := table != nil && table != p.lastTable
 	if hasNewResult || hasNewTable {
 		p.revision++
 	}
-	p.lastResult = step.Facts.LatestResult
+	p.lastResult = latest
 	p.lastTable = table
 }
 

@@ -7,6 +7,7 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/recordtext"
 	"conclave/repl/lang"
+	"conclave/repl/result"
 	"conclave/tui/internal/focus"
 	"conclave/tui/internal/scene"
 	"conclave/util/text/keyfit"
@@ -180,7 +181,7 @@ func (b *sceneBuilder) focusOnLastCommit() {
 func (b *sceneBuilder) addWholeResults(step *scene.Step) {
 	facts := &step.Facts
 	for _, r := range lastN(b.driver.recentResults, b.driver.numStepResults) {
-		facts.LatestResult = r
+		facts.LatestResult = func() *result.Result { return r }
 		if r.Pieces != nil {
 			facts.PictureResults = append(facts.PictureResults, r)
 		}
