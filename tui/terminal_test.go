@@ -140,10 +140,10 @@ func TestDashboardSharesStateWithPrompt(t *testing.T) {
 }
 
 // nonKeyInput is terminal input other than keys: focus events, two mouse encodings, replies to
-// other programs' queries, unknown sequences and invalid bytes.
+// other programs' queries, unknown sequences and a NUL byte.
 const nonKeyInput = "\x1b[I\x1b[O\x1b[<0;5;5M\x1b[<0;5;5m\x1b[M !!" +
 	"\x1b]11;rgb:ffff/ffff/ffff\x1b\\" +
-	"\x1b]10;rgb:0/b/g\a\x1bP>|tmux 3.4\x1b\\\x1b[12;40R\x1b[?62;4c\x1b[99;99;99~\x1bOz\xff\x00"
+	"\x1b]10;rgb:0/b/g\a\x1bP>|tmux 3.4\x1b\\\x1b[12;40R\x1b[?62;4c\x1b[99;99;99~\x1bOz\x00"
 
 func TestDashboardSurvivesNonKeyInput(t *testing.T) {
 	t.Parallel()

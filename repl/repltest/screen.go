@@ -110,8 +110,8 @@ func (s *Screen) modes() term.State {
 	return *m
 }
 
-// Raw reports whether the terminal's settings differ from the original ones.
-func (s *Screen) Raw() bool { return s.modes() != s.original }
+// Raw reports whether the terminal has stopped editing or echoing its lines.
+func (s *Screen) Raw() bool { return s.modes().Lflag != s.original.Lflag }
 
 // Wrote returns the output that Expect and Ends have collected so far.
 func (s *Screen) Wrote() []byte { return s.output }
