@@ -79,6 +79,28 @@ func (t Tooling) SetNoVote(node string, armed bool) error {
 	return err
 }
 
+// ArmNoVote is like SetNoVote(node, true), and gives the vote a reason, such as "sold out", unless
+// that is empty. The client's error and the trace report the reason.
+func (t Tooling) ArmNoVote(node, reason string) error {
+	defer lock(t.cluster).Unlock()
+	n, err := schedOf(t.cluster).Node(node)
+	if err == nil {
+		n.SetNoVote(true)
+		n.SetNoVoteReason(reason)
+	}
+	return err
+}
+
+// NoVoteReason returns the reason of a node's armed no vote, or "".
+func (t Tooling) NoVoteReason(node string) string {
+	defer lock(t.cluster).Unlock()
+	n, err := schedOf(t.cluster).Node(node)
+	if err != nil {
+		return ""
+	}
+	return n.NoVoteReason()
+}
+
 // HasNoVote reports whether a node will refuse its next commit request.
 func (t Tooling) HasNoVote(node string) bool {
 	defer lock(t.cluster).Unlock()

@@ -84,6 +84,15 @@ func (t *Trace) Status() string { return t.RawFacts.Status }
 // constant.
 func (t *Trace) Reason() string { return t.RawFacts.Why }
 
+// NoVoteReason returns the reason that the statement VOTE has given a no vote, such as "sold out",
+// or "". The refusal has it, and so has the reply that reports the refusal to the client.
+func (t *Trace) NoVoteReason() string {
+	if t.Reason() != ReasonVotedNo {
+		return ""
+	}
+	return t.RawFacts.Value
+}
+
 // Timestamp returns the timestamp that is allocated, read at or committed at.
 func (t *Trace) Timestamp() uint64 { return t.RawFacts.TS }
 

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
 	"conclave/util/text/kvtext"
+	"conclave/util/text/phrase"
 )
 
 // This file collects the requests and results between the client and the coordinator.
@@ -78,13 +79,24 @@ func (col *collector) onReply(v *engine.TraceView) {
 }
 
 // onAborted adds an abort and its reason. In a one-phase commit the participant's own reply
-// already shows the reason.
+// already shows the reason. The reason of a no vote may be too long for an arrow, so a note has it too.
 func (col *collector) onAborted(v *engine.TraceView) {
 	if v.Node == "" { // no node has sent the reply, so no lifeline can have the reason
 		col.addReply(v, Failure, "aborted: "+v.Detail, v.Detail, "aborted")
 		return
 	}
-	if first := col.model.Coordinator.FirstRequest; first == nil || !first.Msg.Is(view.MsgOnePhase) {
+	first := col.model.Coordinator.FirstRequest
+	isOnePhase := first != nil && first.Msg.Is(view.MsgOnePhase)
+	reason := kvtext.Escape(v.NoVoteReason())
+	const shortWidth = 12 // of a reason that shares two rows between lifelines with its cause
+	short := phrase.Cut(reason, shortWidth)
+	switch {
+	case reason != "" && isOnePhase:
+		col.mark(v, Note, Failure, "refused: "+reason, "refused: "+short, "refused")
+	case reason != "":
+		cause := "aborts: " + col.abortCause(v)
+		col.mark(v, Note, Failure, cause+" ("+reason+")", cause+" ("+short+")", cause, "aborts")
+	case !isOnePhase:
 		col.mark(v, Note, Failure, "aborts: "+col.abortCause(v), "aborts")
 	}
 	col.addReply(v, Failure, "aborted")

@@ -28,8 +28,8 @@ func MessageLabels(v *engine.TraceView, name func(uint64) string) []string {
 	}
 	detail, reason := kvtext.Escape(v.Content()), v.Reason()
 	if reason == view.ReasonVotedNo {
-		reason = "injected fault"
-		detail = strings.Replace(detail, view.ReasonVotedNo, reason, 1)
+		reason = cmp.Or(kvtext.Escape(v.NoVoteReason()), "injected fault")
+		detail = v.Status() + ": " + reason
 	}
 	switch typ {
 	case view.MsgVote:

@@ -160,6 +160,9 @@ func (w *writer) rejectionClause(m *txntrace.Message) *clause {
 	case m.Status() == view.ReasonUncertain: // the coordinator's reaction has a clause
 		return nil
 	}
+	if m.Sent.NoVoteReason() != "" {
+		return says(m.From, verb+"%s", noVoteSuffix(m)).as(essential)
+	}
 	if m.Sent.Reason() == view.ReasonVotedNo {
 		return says(m.From, verb+", as VOTE had ordered").as(essential)
 	}

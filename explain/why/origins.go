@@ -185,9 +185,9 @@ func (w *writer) rejectionAsOrigin(m *txntrace.Message) *clause {
 	isConflict := why == view.ReasonWriteConflict || why == view.ReasonReadConflict
 	switch {
 	case why == view.ReasonVotedNo && m.Is(view.MsgVote):
-		return sentence("%s voted no", m.From.Node)
+		return sentence("%s voted no%s", m.From.Node, noVoteSuffix(m))
 	case why == view.ReasonVotedNo:
-		return sentence("%s refused to commit", m.From.Node)
+		return sentence("%s refused to commit%s", m.From.Node, noVoteSuffix(m))
 	case why == view.ReasonDiskFull:
 		return sentence("the disk of %s was full", m.From.Node)
 	case why == view.ReasonLockLost:

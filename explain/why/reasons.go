@@ -53,6 +53,15 @@ func (w *writer) reasonOfFailure(reply *txntrace.Event) string {
 	return "a statement " + text
 }
 
+// noVoteSuffix returns what follows "voted no" for the rejection m: the reason that VOTE has given it, as in
+// ` ("sold out")`, or else "".
+func noVoteSuffix(m *txntrace.Message) string {
+	if reason := m.Sent.NoVoteReason(); reason != "" {
+		return " (" + kvtext.Quoted(reason) + ")"
+	}
+	return ""
+}
+
 // reasonOf words why a participant sent the rejection m, as in "T1 had lost its lock on bob". The result
 // can follow "because".
 func (w *writer) reasonOf(m *txntrace.Message) string {

@@ -102,6 +102,7 @@ var kindOfName = map[string]*arg{
 	"saga":     aSaga,
 	"dead":     aDeadNode,
 
+	"reason":      {description: "a reason, in quotes", read: (*cursor).text, limit: (*limits).reason},
 	"participant": {description: "a participant", read: (*cursor).name},
 	"operation":   {description: "an operation", read: (*cursor).name, limit: (*limits).value},
 	"payload":     {description: "a payload", read: (*cursor).text, limit: (*limits).value},

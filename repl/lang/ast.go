@@ -267,10 +267,11 @@ type (
 		HasMax bool
 		Max    Dur `else:"Min"`
 	}
-	// Vote is VOTE node NO | YES.
+	// Vote is VOTE node NO [reason] | YES.
 	Vote struct {
-		Node NodeID
-		No   bool
+		Node   NodeID
+		No     bool
+		Reason string // "" if none is given
 	}
 	// Disk is DISK node FULL | FAIL | OK.
 	Disk struct {

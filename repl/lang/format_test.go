@@ -53,6 +53,8 @@ var canonicalCases = []struct{ line, want string }{
 	{"recover node-1, node2", "RECOVER n1 n2"},
 	{"kill leader a,b", "KILL LEADER a,b"},
 	{"vote 3 no", "VOTE n3 NO"},
+	{"vote 3 yes", "VOTE n3 YES"},
+	{`VOTE n3 NO "sold out"`, ""},
 	{`cluster sites A=1, "seed" | "x=y"="" seed 2`, `CLUSTER SEED 2 SITES A=1 "seed" | "x=y"=""`},
 	{"disk n1 full", "DISK n1 FULL"},
 	{"CORRUPT n1 4", ""},

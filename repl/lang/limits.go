@@ -5,6 +5,7 @@ import (
 	"math"
 	"reflect"
 	"time"
+	"unicode/utf8"
 
 	"conclave/util/text/kvtext"
 )
@@ -120,6 +121,19 @@ func (l *limits) prefix(k string) {
 func (l *limits) value(v string) {
 	if len(v) > MaxValue {
 		l.failf("a value can have at most %d bytes (1 MiB), not %d", MaxValue, len(v))
+	}
+}
+
+// maxReasonLen is the number of characters that the reason of a no vote can have.
+const maxReasonLen = 60
+
+// reason checks the reason of a no vote, which diagrams and sentences show in full.
+func (l *limits) reason(text string) {
+	if n := utf8.RuneCountInString(text); n > maxReasonLen {
+		l.failf("a reason can have at most %d characters, not %d", maxReasonLen, n)
+	}
+	if kvtext.Escape(text) != text {
+		l.failf("a reason must be one line of printable characters")
 	}
 }
 

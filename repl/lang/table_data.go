@@ -168,11 +168,11 @@ var faultRows = []Row{
 			"of its leader leases and Raft timers.",
 		Example: "SET timestamps local; CLOCK n1 OFFSET 5ms\n" +
 			"PUT bob 1; USE c ON n2; GET bob => NIL"},
-	{Form: "VOTE node NO|YES", Stmt: Vote{},
+	{Form: "VOTE node {NO [reason] | YES}", Stmt: Vote{},
 		Text: "NO makes a node refuse its next commit request, whose client gets CONFLICT. A node " +
 			"that has voted yes on a transaction keeps that vote. NODES shows an armed no vote, and " +
-			"YES disarms it.",
-		Example: "VOTE n3 NO; MSET bob 1 zoe 2 => ERROR CONFLICT"},
+			"YES disarms it. The error, WHY and the diagrams show the reason, of at most 60 characters.",
+		Example: "VOTE n3 NO \"sold out\"; MSET bob 1 zoe 2 => ERROR CONFLICT"},
 	{Form: "DISK node FULL|FAIL|OK", Stmt: Disk{}, Does: trait.ChangesDisk | Steps,
 		Text: "Injects a disk fault: FULL rejects new writes but not decisions, FAIL makes syncs fail, and OK " +
 			"clears the fault. With replicas, a leader whose disk is full hands over to another replica if it can.",

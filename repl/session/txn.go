@@ -310,8 +310,11 @@ func (s *Sessions) takeResult(c *client, r *Result, ticket Ticket) (done bool, e
 	if s.adviseOfCommittedParts(r, err) {
 		return true, err
 	}
-	if auto && !r.Torn() && errors.Is(outcome.Err, operation.ErrVotedNo) { // it was not retried
+	if auto && !r.Torn() && operation.IsNoVote(outcome.Err) { // it was not retried
 		return true, err.Advise("Nothing has changed.")
+	}
+	if !r.Torn() && errors.Is(outcome.Err, operation.ErrVotedNoWithReason) { // a retry is no remedy
+		return true, err.Advise("%s has changed nothing.", txnname.ID(ownTxnName(r)))
 	}
 	// In the postgres dialect, any error fails the transaction.
 	if err.Code == errcode.Locked && c.Txn != nil && s.isPostgres() {

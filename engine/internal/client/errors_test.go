@@ -49,7 +49,7 @@ var failureCases = []struct {
 	{msg.Reason{Code: msg.ReadConflict}, view.ErrConflict, "ann aborted: it read zoe, which bob is"},
 	{msg.Reason{Code: msg.LockLost}, view.ErrConflict, "ann lost its lock on zoe"},
 	{msg.Reason{Code: msg.Uncertain}, view.ErrConflict, "bob wrote it @8, after ann's snapshot @6"},
-	{msg.Reason{Code: msg.VotedNo, Node: 2}, view.ErrConflict, "n2 voted no, because of VOTE n2 NO"},
+	{msg.Reason{Code: msg.VotedNo, Node: 2}, view.ErrConflict, `n2 voted no ("zoe")`},
 	{msg.Reason{Code: msg.Deadlock}, view.ErrDeadlock,
 		"ann waits for bob in a cycle; ann is the youngest"},
 	{msg.Reason{Code: msg.Deadlock, ByPriority: true}, view.ErrDeadlock, "ann has the lowest priority"},
@@ -139,7 +139,11 @@ func TestErrorOfEachFailure(t *testing.T) {
 		if r.Code == msg.NoSavepoint { // its Key names a savepoint, which is on no node
 			continue
 		}
-		hasPlace := e.Key == "zoe" && e.Node == cmp.Or(r.Node, 3).String()
+		wantKey := "zoe"
+		if r.Code == msg.VotedNo { // its Key is the vote's reason
+			wantKey = ""
+		}
+		hasPlace := e.Key == wantKey && e.Node == cmp.Or(r.Node, 3).String()
 		if !hasPlace || e.Txn != 1 || e.Other != 5 {
 			t.Errorf("%v: the fields are %+v", r.Code, *e)
 		}

@@ -16,6 +16,7 @@ import (
 	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
 	"conclave/util/text/excerpt"
+	"conclave/util/text/kvtext"
 )
 
 // ErrRolledBack is the result of a statement whose transaction was rolled back while it waited.
@@ -187,6 +188,10 @@ func (b Builder) Symptom(reason msg.Reason) (e *view.Error, stated repair.Kind) 
 	if reason.Code == msg.VotedNo {
 		e.Cause = operation.ErrVotedNo
 	}
+	if reason.NoVoteReason() != "" {
+		e.Cause = operation.ErrVotedNoWithReason
+		reason.Key = "" // it is no key
+	}
 	// Range is set only if a range did not reply in time, or could not be reached.
 	switch {
 	case reason.Range == 0:
@@ -321,6 +326,9 @@ func (b Builder) describeRefusal(reason msg.Reason) *base.Sentence {
 	}
 	if reason.Code == msg.DiskFull {
 		return base.Sentencef("the disk of %v is full: it cannot %s %v.", reason.Node, request, b.Txn)
+	}
+	if text := reason.NoVoteReason(); text != "" {
+		return base.Sentencef("%v: %v %s (%s).", b.describeEnd(), reason.Node, refusal, kvtext.Quoted(text))
 	}
 	return base.Sentencef("%v: %v %s, because of VOTE %[2]v NO.",
 		b.describeEnd(), reason.Node, refusal)

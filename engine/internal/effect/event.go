@@ -1,6 +1,7 @@
 package effect
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -183,7 +184,7 @@ var eventKinds = [NumEventKinds]struct {
 	Lost: {name: view.EventLost}, Appended: {name: "append"}, Synced: {name: "sync"},
 	Crashed: {name: view.EventCrash}, Recovered: {name: view.EventRecover},
 	Answered: {view.EventReply, func(f *base.Facts) string {
-		if text := f.Value + f.Why; text != "" || f.Status == view.ReplyValue {
+		if text := cmp.Or(f.Value, f.Why); text != "" || f.Status == view.ReplyValue {
 			return text
 		}
 		return f.String()

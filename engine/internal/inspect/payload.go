@@ -214,6 +214,9 @@ func pathPayload(path lock.Path) view.Payload {
 }
 
 func rejectionPayload(r *msg.Reason) view.Payload {
+	if r.Code == msg.VotedNo { // r.Key is no key, but the vote's reason
+		return view.Payload{}
+	}
 	return view.Payload{
 		Key: r.Key, Other: uint64(r.Txn), Version: uint64(r.TS), Snapshot: uint64(r.ReadTS),
 	}

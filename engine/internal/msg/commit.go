@@ -112,12 +112,12 @@ func (m *Vote) Facts() base.Facts {
 	if m.Yes {
 		return base.Facts{Status: view.VoteYes}
 	}
-	return base.Facts{Status: view.VoteNo, Why: m.Reason.Code.String()}
+	return m.Reason.Facts(view.VoteNo)
 }
 
 func (m *OnePhaseReply) Facts() base.Facts {
 	if m.CommitTS != 0 {
 		return base.Facts{Status: view.StatusCommitted, TS: uint64(m.CommitTS)}
 	}
-	return base.Facts{Status: view.StatusAborted, Why: m.Reason.Code.String()}
+	return m.Reason.Facts(view.StatusAborted)
 }

@@ -94,7 +94,7 @@ const (
 	Uncertain                // a read found a version in its uncertainty interval (K6)
 	LockExpired              // another transaction rolled back its primary lock (E3)
 	NoTimestamp              // the placed oracle, on Node, did not answer (O2)
-	VotedNo                  // VOTE NO made Node refuse the commit request (P6)
+	VotedNo                  // VOTE NO made Node refuse the commit request, for the reason in Key (P6)
 	TooManyParticipants      // three-phase commit would exceed protocol.MaxParticipants
 	HeuristicAbort           // RESOLVE had aborted it on Node when a PREPARE was repeated (D7)
 	ValueTooLong             // an operation has computed a value that exceeds the limit

@@ -1,6 +1,7 @@
 package msg
 
 import (
+	"conclave/engine/internal/base"
 	"conclave/engine/operation"
 	"conclave/engine/view"
 )
@@ -37,4 +38,22 @@ func (c Code) String() string {
 		HeuristicAbort:      view.ReasonHeuristicAbort,
 		ValueTooLong:        operation.ReasonTooLong,
 	}[c]
+}
+
+// NoVoteReason returns the reason that VOTE has given a no vote, such as "sold out", or "".
+func (r *Reason) NoVoteReason() string {
+	if r.Code != VotedNo {
+		return ""
+	}
+	return r.Key
+}
+
+// Facts returns the content of a message or a reply that reports this failure with the given status.
+// The reason of a no vote is printed in place of the code.
+func (r *Reason) Facts(status string) base.Facts {
+	f := base.Facts{Status: status, Why: r.Code.String(), Value: r.NoVoteReason()}
+	if f.Value != "" {
+		f.Text = status + ": " + f.Value
+	}
+	return f
 }

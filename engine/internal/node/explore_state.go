@@ -169,6 +169,9 @@ func (n *Node) encodeState(
 	c.AddRaw(func(b []byte) []byte {
 		b = append(b, byte(n.State), byte(n.disk.Mode()))
 		b = codec.AppendBool(b, n.HasNoVote())
+		if n.HasNoVote() {
+			b = codec.AppendString(b, n.NoVoteReason())
+		}
 		b = codec.AppendBool(b, n.checkpoint.Checkpoint != nil)
 		b = codec.AppendBool(b, n.checkpoint.unsynced)
 		if n.world.Reductions.On {

@@ -91,7 +91,7 @@ func NewWorld(
 // newWorld returns a cluster whose nodes are down and have empty disks.
 func newWorld(seed uint64, nodes int, shared effect.Shared, c Client, r *trace.Recorder) *World {
 	shared.Clocks = &clock.Clocks{Settings: shared.Settings}
-	shared.NoVotes = &effect.NoVotes{Armed: map[base.NodeID]bool{}}
+	shared.NoVotes = &effect.NoVotes{Armed: map[base.NodeID]bool{}, Reasons: map[base.NodeID]string{}}
 	w := &World{
 		Sim: sim.New(seed, nodes, shared.Settings), Shared: shared, Client: c, Recorder: r,
 		Nodes: make([]*Node, 1, nodes+1), diskRandom: sim.NewRand(seed, "disk"),

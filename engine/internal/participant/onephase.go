@@ -26,7 +26,7 @@ func (p *Participant) tryOnePhase(m *msg.OnePhase, out *effect.List) *record {
 	}
 	if out.NoVotes.Take(p.Node, m.Txn) { // P6
 		p.rejectOnePhase(m.Txn, m.Start, msg.VotedNo, out)
-		p.sendOnePhaseAbort(m.Header, p.reasonOf(msg.VotedNo), out)
+		p.sendOnePhaseAbort(m.Header, p.reasonOf(msg.VotedNo, m.Txn, out), out)
 		return nil
 	}
 	conflict, waitAt := p.checkBatch(m.Txn, &m.Batch)
@@ -87,7 +87,7 @@ func (p *Participant) sendOnePhaseResult(head msg.Header, t *txn, out *effect.Li
 	m := slab.New(&out.OnePhaseReplies)
 	m.Header, m.CommitTS = head, t.commitTS
 	if t.phase != committed {
-		m.Reason = p.reasonOf(t.reason)
+		m.Reason = p.reasonOf(t.reason, head.Txn, out)
 	}
 	out.Send(m)
 }

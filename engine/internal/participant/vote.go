@@ -28,7 +28,7 @@ func (p *Participant) tryPrepare(m *msg.Prepare, out *effect.List) *record {
 		return nil
 	}
 	if out.NoVotes.Take(p.Node, m.Txn) { // P6
-		p.refusePrepare(m, p.reasonOf(msg.VotedNo), out)
+		p.refusePrepare(m, p.reasonOf(msg.VotedNo, m.Txn, out), out)
 		return nil
 	}
 	conflict, waitAt := p.checkBatch(m.Txn, &m.Batch)
@@ -125,7 +125,7 @@ func (p *Participant) repeatVote(t *txn, m *msg.Prepare, out *effect.List) {
 	case committed:
 		p.sendAck(m.Header, out)
 	case aborted:
-		reason := p.reasonOf(t.reason)
+		reason := p.reasonOf(t.reason, m.Txn, out)
 		if t.heuristic {
 			reason = msg.Reason{Code: msg.HeuristicAbort, Node: p.Node}
 		}
@@ -133,9 +133,12 @@ func (p *Participant) repeatVote(t *txn, m *msg.Prepare, out *effect.List) {
 	}
 }
 
-// reasonOf returns the reason for a refusal of which only the code is known.
-func (p *Participant) reasonOf(code msg.Code) msg.Reason {
-	if code == msg.VotedNo || code == msg.DiskFull {
+// reasonOf returns the reason for a refusal of a transaction, of which only the code is known.
+func (p *Participant) reasonOf(code msg.Code, id base.TxnID, out *effect.List) msg.Reason {
+	switch code {
+	case msg.VotedNo:
+		return msg.Reason{Code: code, Node: p.Node, Key: out.NoVotes.ReasonOf(p.Node, id)}
+	case msg.DiskFull:
 		return msg.Reason{Code: code, Node: p.Node}
 	}
 	// Not every ABORTED record has a code, and a client takes a reply without one for success.

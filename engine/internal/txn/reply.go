@@ -42,16 +42,15 @@ func (r *Reply) HasRejectedValue() bool {
 // (the transaction has ended), "unknown", "error" (the statement failed, but the transaction is
 // open), "value" or "ok".
 func (r *Reply) Facts() base.Facts {
-	reason := r.Failure.Code.String()
 	switch {
 	case r.Failure.Code == msg.RolledBack:
-		return base.Facts{Status: view.ReplyRolledBack, Why: reason}
+		return r.Failure.Facts(view.ReplyRolledBack)
 	case r.Failure.Code == msg.OutcomeUnknown:
-		return base.Facts{Status: view.ReplyUnknown, Why: reason}
+		return r.Failure.Facts(view.ReplyUnknown)
 	case r.Failure.Code != msg.None && r.Aborted:
-		return base.Facts{Status: view.ReplyAborted, Why: reason}
+		return r.Failure.Facts(view.ReplyAborted)
 	case r.Failure.Code != msg.None:
-		return base.Facts{Status: view.ReplyError, Why: reason}
+		return r.Failure.Facts(view.ReplyError)
 	case r.Committed:
 		return base.Facts{Status: view.ReplyCommitted, TS: uint64(r.CommitTS)}
 	case r.Pairs != nil:

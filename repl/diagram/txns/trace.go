@@ -279,26 +279,26 @@ func (r *Run) observeReply(t *txn, e *engine.TraceView) {
 		}
 		r.end(t, e, timeline.Abort, q.result)
 	case view.ReplyAborted:
-		r.end(t, e, timeline.Abort, cmp.Or(t.cause, describeFailure(e.Reason())))
+		r.end(t, e, timeline.Abort, cmp.Or(t.cause, describeFailure(e)))
 	case view.ReplyUnknown:
 		r.end(t, e, timeline.Abort, errcode.OutcomeUnknown)
 	case view.ReplyError:
 		t.describeRead(q) // a failed CPUT or INCR may have read its key
-		r.finish(t, timeline.Failure, e.Reason())
+		r.finish(t, timeline.Failure, cmp.Or(lang.Escape(e.NoVoteReason()), e.Reason()))
 	default:
 		t.hasWritten, t.isPrepared = t.hasWritten || q.writes(), q.word == "PREPARE"
 		r.finish(t, timeline.Statement, t.describeResult(q, e))
 	}
 }
 
-func describeFailure(why string) string {
-	switch why {
+func describeFailure(reply *engine.TraceView) string {
+	switch reply.Reason() {
 	case view.ReasonWriteConflict, view.ReasonReadConflict:
 		return errcode.Conflict
 	case view.ReasonLockLost:
 		return "CONFLICT: lock lost"
 	}
-	return "aborted: " + why
+	return "aborted: " + cmp.Or(lang.Escape(reply.NoVoteReason()), reply.Reason())
 }
 
 // finish adds the result of a statement that leaves its transaction open.

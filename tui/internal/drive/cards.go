@@ -68,6 +68,7 @@ func (b *sceneBuilder) addCardDetails(s *scene.Scene) {
 			c.Phase = scene.Phase{Role: p.Role, State: p.State, Tone: p.Tone}
 		}
 		c.WillVoteNo = b.c.Tooling().HasNoVote(summary.Node)
+		c.NoVoteReason = b.c.Tooling().NoVoteReason(summary.Node)
 		c.Reason = b.whySubjectIsUnfinished(summary, c.Phase)
 		c.Service = b.subject.nonParticipantLabel(summary.Node)
 		if side, isCutOff := b.partitionSideOf(summary.Node); isCutOff {

@@ -112,8 +112,10 @@ func (s *Step) NameOfID(id string) string { return cmp.Or(s.TxnNames[focus.Parse
 // Card is what a node's card shows in addition to its Node.
 type Card struct {
 	Phase      Phase
-	WillVoteNo bool   // VOTE NO has told the node to refuse its next commit request
-	Checkpoint uint64 // the last LSN that a checkpoint has dropped from the log, or 0
+	WillVoteNo bool // VOTE NO has told the node to refuse its next commit request
+	// NoVoteReason is the reason that VOTE NO has given, such as "sold out", or "".
+	NoVoteReason string
+	Checkpoint   uint64 // the last LSN that a checkpoint has dropped from the log, or 0
 	// Reads tells, by key, which of several versions the transaction in focus has just read.
 	Reads map[string]Read
 

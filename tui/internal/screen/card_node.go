@@ -148,7 +148,10 @@ func (p *painter) addNotes(c *card) {
 	if n.Armed != nil {
 		add("will crash at "+strings.Join(n.Armed, ", "), style.Bad)
 	}
-	if c.WillVoteNo {
+	switch {
+	case c.NoVoteReason != "":
+		add("will vote no: "+c.NoVoteReason, style.Bad)
+	case c.WillVoteNo:
 		add("will vote no", style.Bad)
 	}
 	// The routes are the node's cache of the range directory.

@@ -42,12 +42,15 @@ func (a *Admin) Disk(call *stmt.Call, st lang.Disk) *result.Error {
 // Vote arms or disarms the no vote of a node.
 func (a *Admin) Vote(call *stmt.Call, st lang.Vote) *result.Error {
 	node := st.Node.String()
-	if err := a.cluster.Tooling().SetNoVote(node, st.No); err != nil {
-		return errs.From(err)
-	}
 	if !st.No {
+		if err := a.cluster.Tooling().SetNoVote(node, false); err != nil {
+			return errs.From(err)
+		}
 		call.Tell(node + " will vote yes if it can")
 		return nil
+	}
+	if err := a.cluster.Tooling().ArmNoVote(node, st.Reason); err != nil {
+		return errs.From(err)
 	}
 	a.noVoter = node
 	if a.commitProtocol().Atomic {
