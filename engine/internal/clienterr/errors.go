@@ -16,7 +16,6 @@ import (
 	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
 	"conclave/util/text/excerpt"
-	"conclave/util/text/kvtext"
 )
 
 // ErrRolledBack is the result of a statement whose transaction was rolled back while it waited.
@@ -328,7 +327,7 @@ func (b Builder) describeRefusal(reason msg.Reason) *base.Sentence {
 		return base.Sentencef("the disk of %v is full: it cannot %s %v.", reason.Node, request, b.Txn)
 	}
 	if text := reason.NoVoteReason(); text != "" {
-		return base.Sentencef("%v: %v %s (%s).", b.describeEnd(), reason.Node, refusal, kvtext.Quoted(text))
+		return base.Sentencef("%v: %v %s (%q).", b.describeEnd(), reason.Node, refusal, text)
 	}
 	return base.Sentencef("%v: %v %s, because of VOTE %[2]v NO.",
 		b.describeEnd(), reason.Node, refusal)

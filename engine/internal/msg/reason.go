@@ -48,8 +48,8 @@ func (r *Reason) NoVoteReason() string {
 	return r.Key
 }
 
-// Facts returns the content of a message or a reply that reports this failure with the given status.
-// The reason of a no vote is printed in place of the code.
+// Facts returns the content of a message or a reply that reports this failure with the given
+// status. The reason of a no vote is printed in place of the code.
 func (r *Reason) Facts(status string) base.Facts {
 	f := base.Facts{Status: status, Why: r.Code.String(), Value: r.NoVoteReason()}
 	if f.Value != "" {
