@@ -27,7 +27,7 @@ func TestOwnerOnly(t *testing.T) {
 	defer server.Close()
 	defer l.Close()
 	go server.Serve(l)
-	_, err = pgx.Connect(t.Context(), "user=bob port=5432 host="+dir)
+	_, err = pgx.Connect(t.Context(), "user=bob port=5432 host='"+dir+"'")
 	if err == nil || !strings.Contains(err.Error(), "admits only the local user") {
 		t.Errorf("got %v", err)
 	}
