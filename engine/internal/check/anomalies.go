@@ -107,9 +107,9 @@ func (c *Checker) newFastestAnalysis(level Level) *analysis {
 	an := c.newAnalysis(level)
 	gaps, numKeys := c.allGaps()
 	switch {
-	case numKeys > int64(len(c.ops))+fewGapKeys:
+	case numKeys > c.numOps()+fewGapKeys:
 		an.gapIndex = c.newGapIndex(gaps)
-	case c.filters != nil && len(c.ops) > fewFilteredOps:
+	case c.filters != nil && c.numOps() > fewFilteredOps, c.numResults > fewResults:
 		// The gaps have only a linear number of edges, so they need no budget.
 		an.gapIndex = c.newGapIndex(gaps)
 		an.budget = math.MaxInt64
@@ -121,6 +121,10 @@ func (c *Checker) newFastestAnalysis(level Level) *analysis {
 // graph, although it has filters.
 const fewFilteredOps = 1000
 
+// fewResults is the total length of the results of scans up to which a history is checked without
+// the reduced graph. The whole graph has an edge for each key that a scan has found.
+const fewResults = 100_000
+
 // fewGapKeys is the number of keys in gaps, beyond one for each operation, up to which it is
 // quicker to visit them all than to build a gapIndex.
 const fewGapKeys = 1000
@@ -130,7 +134,7 @@ func (c *Checker) newAnalysis(level Level) *analysis {
 	c.filterBudget = filterStepBudget
 	c.hasUntestedVersions = false
 	if c.evaluatedReads != nil {
-		c.evaluationBudget = minEvaluationBudget + evaluationRowsPerOp*int64(len(c.ops))
+		c.evaluationBudget = minEvaluationBudget + evaluationRowsPerOp*c.numOps()
 		c.unknownEdges = map[readerAndWriter]*evaluatedRead{}
 	}
 	return &analysis{

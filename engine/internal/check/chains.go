@@ -52,6 +52,11 @@ func (c *Checker) sortKeys() {
 			o.key = newIndex[o.key]
 		}
 	}
+	for _, results := range c.results {
+		for i := range results {
+			results[i].key = newIndex[results[i].key]
+		}
+	}
 	for i, key := range c.installKeys {
 		c.installKeys[i] = newIndex[key]
 	}

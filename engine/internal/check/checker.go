@@ -29,7 +29,10 @@ type Checker struct {
 	periods     []period         // of each transaction
 	sparseIndex map[uint64]int32 // by ID, for transactions whose IDs are not consecutive
 	ops         []op             // of all transactions, concatenated
-	scans       []Range
+	scans       []scan
+	results     [][]op // the distinct results of scans
+	longResults map[listID][]op
+	numResults  int // the total length of the results of all scans
 
 	keyIndex  map[string]int32 // key to index, until the keys are sorted
 	keys      []string         // index to key; ascending after buildIndex
@@ -69,7 +72,7 @@ type txn struct {
 	commitLogged, abortLogged bool // some node has logged that decision
 }
 
-// op is the compact form of an Op. A Scan is followed by one op for each of its results.
+// op is the compact form of an Op.
 type op struct {
 	Kind   Kind
 	none   bool
@@ -79,9 +82,6 @@ type op struct {
 	From   Version
 	At     uint64 // for a last write, the lowest At of the writes to its key
 }
-
-// scanResult is the Kind of an op that holds one result of a scan.
-const scanResult = Scan + 1
 
 // write is the last write of a key by a transaction.
 type write struct{ op, chainPos int32 } // index in ops, and position in the key's chain
@@ -120,7 +120,7 @@ func NewChecker(txns int, partial bool) *Checker {
 		sparseIndex: map[uint64]int32{}, keyIndex: map[string]int32{},
 		uncommitted: map[versionID]*chainEntry{}, uncommittedTS: map[int32][]uint64{},
 		unmatched: map[versionID]int32{}, sortedChains: map[int32][]chainEntry{},
-		values: map[installID]string{},
+		values: map[installID]string{}, longResults: map[listID][]op{},
 	}
 }
 
@@ -152,17 +152,12 @@ func (c *Checker) AddTxn(t *Txn) {
 			continue
 		}
 		v.key = int32(len(c.scans))
-		c.scans = append(c.scans, Range{Lo: o.Range.Lo, Hi: o.Range.Hi})
+		c.addScan(o)
 		c.ops = append(c.ops, v)
-		for k := range o.Found {
-			f := &o.Found[k]
-			if (o.Filter != nil && c.partial) || (keepsPriorValues && c.isPrior(f.Version)) {
+		for k := 0; c.partial && k < len(o.Found); k++ {
+			if f := &o.Found[k]; o.Filter != nil || (keepsPriorValues && c.isPrior(f.Version)) {
 				c.keepValue(f.Key, f.TS, f.Value)
 			}
-			c.ops = append(c.ops, op{
-				Kind: scanResult, none: f.None, key: c.internKey(f.Key), value: hash(f.Value),
-				From: f.Version,
-			})
 		}
 	}
 }

@@ -207,7 +207,7 @@ func (c *Checker) readKey(e cycles.Edge) int32 {
 		if o.Kind != Scan {
 			continue
 		}
-		from, to := c.keysIn(&c.scans[o.key])
+		from, to := c.keysIn(&c.scans[o.key].Range)
 		if from <= key && key < to {
 			return key
 		}

@@ -36,8 +36,11 @@ func (c *Checker) eachRead(t int32, observe func(*observation), observeGap func(
 				observe(obs)
 			}
 		case Scan:
-			next, end := c.keysIn(&c.scans[o.key])
-			results := scanResults(ops[i:])
+			next, end := c.keysIn(&c.scans[o.key].Range)
+			results := c.scans[o.key].results
+			if c.isCancelledAfter(len(results)) {
+				return
+			}
 			for k := 0; k < len(results) && results[k].key < end; k++ {
 				found := &results[k]
 				if found.key < next {
@@ -114,15 +117,6 @@ func (c *Checker) ownWrite(t, before, key int32) *op {
 		return &c.ops[w]
 	}
 	return nil
-}
-
-// scanResults returns the results of the scan ops[0].
-func scanResults(ops []op) []op {
-	end := 1
-	for end < len(ops) && ops[end].Kind == scanResult {
-		end++
-	}
-	return ops[1:end]
 }
 
 // antiDependencyKind returns the kind of an anti-dependency that starts at this read.

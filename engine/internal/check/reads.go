@@ -40,19 +40,23 @@ func (an *analysis) checkOwnReads(t int32) {
 		return
 	}
 	miss := func(key int32) { an.report(GSingle, dependency(t, t, key, cycles.RW)) }
+	checkRead := func(read *op, at int32) {
+		if w := an.ownWrite(t, at, read.key); w != nil && !w.wrote(read.value, read.none) {
+			miss(read.key)
+		}
+	}
 	ops, first := an.opsOf(t)
 	for i := range ops {
 		o, at := &ops[i], first+int32(i)
 		switch o.Kind {
 		case Write, Delete:
 			an.lastOwnWrite[o.key] = at + 1
-		case Read, scanResult:
-			if w := an.ownWrite(t, at, o.key); w != nil && !w.wrote(o.value, o.none) {
-				miss(o.key)
-			}
+		case Read:
+			checkRead(o, at)
 		case Scan:
-			from, to := an.keysIn(&an.scans[o.key])
-			rest := scanResults(ops[i:])
+			from, to := an.keysIn(&an.scans[o.key].Range)
+			results := an.scans[o.key].results
+			rest := results
 			for _, last := range an.writesIn(t, from, to) {
 				key := an.ops[last.op].key
 				for len(rest) > 0 && rest[0].key < key {
@@ -62,6 +66,9 @@ func (an *analysis) checkOwnReads(t int32) {
 				if w != nil && w.Kind == Write && (len(rest) == 0 || rest[0].key != key) {
 					miss(key)
 				}
+			}
+			for k := range results {
+				checkRead(&results[k], at)
 			}
 		}
 	}

@@ -91,8 +91,11 @@ func (g *reducedGraph) addVertex() int32 {
 }
 
 func (g *reducedGraph) addEdge(from, to int32) {
-	if from != to && from != noVertex && to != noVertex {
-		g.pending = appendDoubling(g.pending, reducedEdge{from, to})
+	edge := reducedEdge{from, to}
+	// The neighbouring rows of a scan often have one writer.
+	isRepeated := len(g.pending) > 0 && g.pending[len(g.pending)-1] == edge
+	if from != to && from != noVertex && to != noVertex && !isRepeated {
+		g.pending = appendDoubling(g.pending, edge)
 	}
 }
 

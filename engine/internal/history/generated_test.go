@@ -81,7 +81,7 @@ func TestPackingChangesNoOperation(t *testing.T) {
 	}
 }
 
-// A history with a budget does not copy a large result, but counts it.
+// A history does not copy a large result, but counts it, and a shared list only once.
 func TestLargeResultsAreKeptByReference(t *testing.T) {
 	long := strings.Repeat("v", minRefValueBytes)
 	for _, test := range []struct {
@@ -94,15 +94,11 @@ func TestLargeResultsAreKeptByReference(t *testing.T) {
 		{check.Op{Found: make([]check.Item, minRefItems)}, minRefItems * itemBytes},
 		{check.Op{Found: []check.Item{{Value: long}}}, itemBytes},
 	} {
-		c := &chunk{budget: new(budget), live: []check.Txn{{Ops: []check.Op{test.op}}}}
-		c.scans = map[string][]check.Item{"k": test.op.Found}
+		c := &chunk{live: []check.Txn{{Ops: []check.Op{test.op, {Found: test.op.Found}}}}}
 		r := recorder{chunks: []*chunk{c}}
 		r.pack(c)
 		if got := r.size() - r.packed.Bytes(); got != test.wantBytes {
 			t.Errorf("%+v: %d bytes are kept by reference, want %d", test.op, got, test.wantBytes)
-		}
-		if c.scans != nil {
-			t.Error("a packed chunk keeps its index of scans")
 		}
 	}
 }

@@ -3,7 +3,7 @@ package history
 import "conclave/engine/internal/check"
 
 // Packing copies the keys and values that an operation has read, although the store holds the same
-// strings. A history with a budget is bounded without that, so it keeps large results by reference.
+// strings, and equal scans share one list. So large results are kept by reference.
 
 // These are the sizes from which a result is kept by reference.
 const (
@@ -26,7 +26,7 @@ func (c *chunk) takeRefs(scratch *[]opRefs) {
 	for txn := range c.live {
 		for i := range c.live[txn].Ops {
 			op := &c.live[txn].Ops[i]
-			isMoved := c.budget != nil && !c.shared && hasLargeResult(op)
+			isMoved := hasLargeResult(op)
 			if !isMoved && op.Filter == nil {
 				continue
 			}
@@ -59,10 +59,15 @@ func (r *opRefs) restore(t *check.Txn) {
 	}
 }
 
-// refBytes estimates the memory of the results that the chunk keeps by reference.
-func (c *chunk) refBytes() (n int64) {
-	for i := range c.refs {
-		n += int64(len(c.refs[i].value) + itemBytes*len(c.refs[i].found))
+// refBytes estimates the memory of the results that the chunk keeps by reference. It omits the
+// lists whose first items are in counted, and adds the others to it.
+func (c *chunk) refBytes(counted map[*check.Item]bool) (n int64) {
+	for _, refs := range c.refs {
+		n += int64(len(refs.value))
+		if len(refs.found) > 0 && !counted[&refs.found[0]] {
+			counted[&refs.found[0]] = true
+			n += int64(itemBytes * len(refs.found))
+		}
 	}
 	return n
 }

@@ -15,8 +15,9 @@ import (
 )
 
 // recordScans records transactions that scan a changing table, and returns them as they are read
-// back. All scans reuse one list of pairs, as those of a server do.
-func recordScans(r *recorder) (txns []check.Txn) {
+// back, beside what each long scan has found. All scans reuse one list of pairs, as those of a
+// server do. With isExported, the history is read after each transaction.
+func recordScans(r *recorder, isExported bool) (txns []check.Txn, found [][]check.Item) {
 	random := rand.New(rand.NewPCG(1, 2))
 	pairs := make([]msg.Pair, 2*minSharedItems)
 	for i := range pairs {
@@ -38,29 +39,41 @@ func recordScans(r *recorder) (txns []check.Txn) {
 		log := r.begin(&t)
 		for _, n := range []int{1, len(pairs) - random.IntN(2)} {
 			log.RecordOp(&txn.Op{Kind: view.OpScan}, &txn.Reply{Pairs: pairs[:n]}, 5)
+			if n > 1 {
+				found = append(found, itemsOf(pairs[:n], nil))
+			}
 		}
 		value := strings.Repeat("v", random.IntN(2*minRefValueBytes))
 		log.RecordOp(&txn.Op{Kind: view.OpPut, Key: "k", Value: value}, new(txn.Reply), 5)
 		r.end(&log, check.Committed, 6)
+		if isExported {
+			r.each(func(t *check.Txn) {
+				if t.ID == uint64(id+1) {
+					txns = append(txns, *t)
+				}
+			}, nil)
+		}
 	}
 	r.each(func(t *check.Txn) { txns = append(txns, *t) }, nil)
-	return txns
+	return txns, found
 }
 
-func TestReferencesKeepWhatPackingKeeps(t *testing.T) {
-	packing, referring := new(recorder), &recorder{budget: &budget{max: 1 << 30}}
-	want := recordScans(packing)
-	lists := map[*check.Item]bool{}
-	for i, got := range recordScans(referring) {
-		if !reflect.DeepEqual(got, want[i]) {
-			t.Fatalf("got %+v, want %+v", got, want[i])
+func TestEqualScansShareTheirResults(t *testing.T) {
+	for _, isExported := range []bool{false, true} {
+		r := new(recorder)
+		txns, want := recordScans(r, isExported)
+		lists := map[*check.Item]bool{}
+		for _, got := range txns {
+			if !reflect.DeepEqual(got.Ops[1].Found, want[got.ID-1]) {
+				t.Fatalf("T%d found %+v, want %+v", got.ID, got.Ops[1].Found, want[got.ID-1])
+			}
+			lists[&got.Ops[1].Found[0]] = true
 		}
-		lists[&got.Ops[1].Found[0]] = true
-	}
-	if len(lists) == len(want) {
-		t.Error("no two scans share their results")
-	}
-	if got, all := referring.packed.Bytes(), packing.packed.Bytes(); got > all/5 {
-		t.Errorf("%d of %d bytes were packed", got, all)
+		if len(lists) >= len(want) {
+			t.Errorf("%d scans have %d lists", len(want), len(lists))
+		}
+		if got := r.packed.Bytes(); got > int64(len(want)*minRefValueBytes) {
+			t.Errorf("%d bytes were packed", got)
+		}
 	}
 }

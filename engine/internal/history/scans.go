@@ -8,9 +8,17 @@ import (
 	"conclave/engine/internal/txn"
 )
 
-// minSharedItems is the length from which equal results of the scans in a chunk share one list.
-// Most rows do not change between two scans, and to compare is cheaper than to allocate.
+// minSharedItems is the length from which equal results of scans share one list. Most rows do not
+// change between two scans, and to compare is cheaper than to allocate.
 const minSharedItems = 32
+
+// sharedResults has the latest long result of each first key and length.
+type sharedResults map[resultKey][]check.Item
+
+type resultKey struct {
+	first  string
+	length int
+}
 
 // scanOf returns the history entry of a SCAN. With LIMIT, the span ends at the last key returned.
 func (c *chunk) scanOf(op *txn.Op, reply *txn.Reply, readTS uint64) check.Op {
@@ -24,9 +32,8 @@ func (c *chunk) scanOf(op *txn.Op, reply *txn.Reply, readTS uint64) check.Op {
 			found [1]check.Item
 		})
 		span, found = &one.span, itemsOf(reply.Pairs, one.found[:0])
-	// Only a history with a budget keeps the lists when it packs a chunk.
-	case len(reply.Pairs) >= minSharedItems && c.budget != nil:
-		span, found = new(check.Range), c.sharedItemsOf(reply.Pairs)
+	case len(reply.Pairs) >= minSharedItems:
+		span, found = new(check.Range), c.results.itemsOf(reply.Pairs)
 	default:
 		span, found = new(check.Range), itemsOf(reply.Pairs, []check.Item{})
 	}
@@ -37,15 +44,13 @@ func (c *chunk) scanOf(op *txn.Op, reply *txn.Reply, readTS uint64) check.Op {
 	return check.Op{Kind: check.Scan, At: readTS, Range: span, Found: found}
 }
 
-// sharedItemsOf is itemsOf, but returns the list of an earlier scan if that is equal.
-func (c *chunk) sharedItemsOf(pairs []msg.Pair) []check.Item {
-	items := c.scans[pairs[0].Key]
+// itemsOf converts the result of a scan, or returns the list of an earlier scan if that is equal.
+func (s sharedResults) itemsOf(pairs []msg.Pair) []check.Item {
+	key := resultKey{pairs[0].Key, len(pairs)}
+	items := s[key]
 	if !areItemsOf(items, pairs) {
-		if c.scans == nil {
-			c.scans = map[string][]check.Item{}
-		}
 		items = itemsOf(pairs, nil)
-		c.scans[pairs[0].Key] = items
+		s[key] = items
 	}
 	return items
 }

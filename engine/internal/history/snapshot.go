@@ -36,10 +36,7 @@ func (st *Store) Snapshot() *Snapshot {
 	}
 	for _, c := range r.chunks {
 		clone := *c
-		clone.live = slices.Clone(c.live)
-		for i := range clone.live {
-			clone.live[i].Ops = slices.Clone(c.live[i].Ops)
-		}
+		clone.live = cloneTxns(c.live)
 		s.txns.chunks = append(s.txns.chunks, &clone)
 	}
 	state := recentVersions{historyBuilder{new(check.History), r.reserved}, r.first}

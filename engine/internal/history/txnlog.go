@@ -31,6 +31,7 @@ type recorder struct {
 	budget  *budget      // may be nil
 	dropped *droppedTxns // nil until CheckAndDrop has dropped some
 
+	results     sharedResults
 	scratchRefs []opRefs // for chunk.takeRefs
 	reserved    base.ReservedIDs
 }
@@ -48,8 +49,8 @@ type chunk struct {
 	packed  int         // its index in recorder.packed
 	refs    []opRefs    // what its operations have that is not packed
 	budget  *budget     // the recorder's
-	// scans has the latest long result that starts with each key; nil once packed.
-	scans map[string][]check.Item
+	// results is the recorder's.
+	results sharedResults
 	// These are budget.spent and recorder.packed.End() when the chunk was started.
 	spentBefore  int64
 	packedBefore int
@@ -137,7 +138,11 @@ func (r *recorder) startChunk(first uint64) {
 	if r.spare == nil && r.count > 0 { // the first chunk grows on demand: most runs are short
 		r.spare = make([]check.Txn, chunkSize)
 	}
+	if r.results == nil {
+		r.results = sharedResults{}
+	}
 	c := &chunk{live: r.spare[:0], first: first, began: r.clock, budget: r.budget}
+	c.results = r.results
 	c.packedBefore = r.packed.End()
 	if r.budget != nil {
 		c.spentBefore = r.budget.spent
@@ -149,6 +154,9 @@ func (r *recorder) startChunk(first uint64) {
 func (r *recorder) pack(c *chunk) {
 	// The scratch buffer has grown in earlier calls, so the list allocates at most once.
 	const maxScratch = 256 << 10
+	if c.shared {
+		c.live = cloneTxns(c.live) // takeRefs changes the operations
+	}
 	c.takeRefs(&r.scratchRefs)
 	b, prev := r.scratch[:0], c.began
 	for i := range c.live {
@@ -164,7 +172,15 @@ func (r *recorder) pack(c *chunk) {
 		r.spare = resetForReuse(c.live)
 	}
 	c.live = nil
-	c.scans = nil
+}
+
+// cloneTxns copies transactions with their lists of operations.
+func cloneTxns(txns []check.Txn) []check.Txn {
+	txns = slices.Clone(txns)
+	for i := range txns {
+		txns[i].Ops = slices.Clone(txns[i].Ops)
+	}
+	return txns
 }
 
 // resetForReuse zeroes txns, keeping the capacity of short operation lists.
@@ -210,14 +226,15 @@ func (r *recorder) dropOldest() bool {
 	r.packed.Drop(oldest)
 	r.full = slices.DeleteFunc(r.full, func(c *chunk) bool { return c.first < r.first })
 	r.partial = true
+	clear(r.results) // it must not keep the lists of dropped transactions
 	return true
 }
 
 // size returns the approximate memory use of the recorded transactions.
 func (r *recorder) size() int64 {
-	bytes := r.packed.Bytes()
+	bytes, counted := r.packed.Bytes(), map[*check.Item]bool{}
 	for _, c := range r.chunks {
-		bytes += int64(len(c.live))*unpackedTxnBytes + c.refBytes()
+		bytes += int64(len(c.live))*unpackedTxnBytes + c.refBytes(counted)
 	}
 	return bytes
 }

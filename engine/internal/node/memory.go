@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/raft"
+	"conclave/engine/internal/sim"
 )
 
 // recycler owns the memory of messages and finished transactions. Reusing it keeps the next
@@ -40,13 +41,14 @@ func (r *recycler) hasBacklog() bool { return len(r.spent) > reclaimBatch }
 // that nothing refers to them: no step is paused and no event is pending. The nodes' outboxes are
 // then empty too, since a held effect (a state machine's output, such as a message) would be
 // waiting for a pending sync.
-func (r *recycler) reclaim(c Client) {
+func (r *recycler) reclaim(c Client, events *sim.Sim) {
 	// There is little to free until a transaction finishes, so most such calls are skipped.
 	if len(r.spent) == 0 && r.skipped < reclaimBatch {
 		r.skipped++
 		return
 	}
 	r.skipped = 0
+	events.ReleaseHandled()
 	r.arena.Reset()
 	r.raftMessages.Reset()
 	for i, t := range r.spent {

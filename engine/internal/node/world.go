@@ -193,6 +193,6 @@ func (w *World) ReleasePairs(pairs []msg.Pair) { w.memory.arena.PairPool.Free(pa
 // background sync. No event may be pending.
 func (w *World) reclaim() {
 	if w.exec.isIdle() && !w.HasPendingSyncs() {
-		w.memory.reclaim(w.Client)
+		w.memory.reclaim(w.Client, w.Sim)
 	}
 }

@@ -79,6 +79,8 @@ func copyEvents(list []*Event) []Event {
 type ring struct {
 	events     [ringSize]Event
 	head, tail uint
+	// released is the head at the latest call of releaseHandled.
+	released uint
 }
 
 const ringSize = 1 << 6
@@ -97,6 +99,15 @@ func (r *ring) push() *Event {
 func (r *ring) drop() {
 	r.front().Msg = nil // let the message be garbage collected
 	r.head++
+}
+
+// releaseHandled lets the messages of the handled events be garbage collected. Otherwise the ring
+// would keep the results of its last few dozen scans. It must be empty.
+func (r *ring) releaseHandled() {
+	for i := range min(r.head-r.released, ringSize) {
+		r.events[(r.released+i)%ringSize].Msg = nil
+	}
+	r.released = r.head
 }
 
 // at returns the i-th event from the front. i must be less than len.

@@ -349,6 +349,10 @@ func (s *Sim) take(best *Event) *Event {
 	return best
 }
 
+// ReleaseHandled drops the references to messages that have been delivered. The simulator must be
+// idle.
+func (s *Sim) ReleaseHandled() { s.ready.releaseHandled() }
+
 // Advance moves time forward to t. No event may be due before t.
 func (s *Sim) Advance(t base.Time) {
 	s.timers.flush()
