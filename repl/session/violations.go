@@ -17,10 +17,11 @@ import (
 //	AFTER 1s PUT bob 0
 //	ADVANCE 2s => ERROR INVARIANT
 //
-// A scheduled statement with a mistake, such as KILL n9, is work that never ran, and counts as a violation.
-//
 // A statement that waits, or has an error of its own, leaves the violation to the next statement. If none
 // follows, the violation is unfinished work; see script_unfinished.go.
+//
+// A scheduled statement with a mistake, such as KILL n9, is always unfinished work. No statement returns its
+// error, because a COMMIT that has succeeded would then seem to have failed.
 
 // violations has the violations that no statement has returned yet.
 type violations struct {
@@ -37,6 +38,8 @@ type violation struct {
 	err *Error
 	// place is zero until a statement has ended.
 	place Place
+	// isMistake means that a scheduled statement could not run.
+	isMistake bool
 }
 
 func (v *violations) add(err *Error) {
@@ -59,10 +62,13 @@ func (v *violations) observe(c *client, r *Result) {
 	if r.Error == nil || (!isBackground(r) && c.successor == nil) {
 		return
 	}
-	// ERROR alone matches every error except those that show a mistake in the script.
-	isMistake := r.By == result.ByAfter && !r.Fits(lang.ExpectError(""))
-	if isMistake || isCheck(r.Stmt) || r.Error.Code == errcode.Invariant {
+	switch {
+	case isCheck(r.Stmt) || r.Error.Code == errcode.Invariant:
 		v.addBackground(phrase.Clip(r.Statement), r.Error)
+	// ERROR alone matches every error except those that show a mistake in the script.
+	case r.By == result.ByAfter && !r.Fits(lang.ExpectError("")):
+		v.addBackground(phrase.Clip(r.Statement), r.Error)
+		v.pending[v.indexOf(r.Error.Code)].isMistake = true
 	}
 }
 
@@ -99,19 +105,20 @@ func (s *Sessions) returnViolation(c *client, r *Result) {
 		}
 	}
 	isReplayed := (isCheck(r.Stmt) || !isReadOnly(r.Stmt)) && !journal.IsExternal(r.Stmt)
-	if !isReplayed || s.hasWaited(c, r) {
+	first := slices.IndexFunc(v.pending, func(p violation) bool { return !p.isMistake })
+	if first < 0 || !isReplayed || s.hasWaited(c, r) {
 		return
 	}
 	if r.Status == OK {
 		r.Status = Failed
-		r.Error = v.pending[0].err
+		r.Error = v.pending[first].err
 		if isCheck(r.Stmt) { // it has not passed
 			r.Anomalies = nil
 			r.Told = nil
 		}
 	}
 	if r.Error != nil {
-		if i := v.indexOf(r.Error.Code); i >= 0 {
+		if i := v.indexOf(r.Error.Code); i >= 0 && !v.pending[i].isMistake {
 			v.pending = slices.Delete(v.pending, i, i+1)
 		}
 	}
