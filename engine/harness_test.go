@@ -334,10 +334,17 @@ func (w *workload) randomOp() Op {
 		op.To = oneOf(w, "", "d2", "l", "z")
 		op.Limit = w.IntN(3)
 		op.Key = oneOf(w, "", "a0", "c", "k0", "t") // no key, so that the trace tells a scan from a GET
+		op.Reverse = w.IntN(3) == 0
+		if keys := where(w.keys, func(string) bool { return w.IntN(3) == 0 }); keys != nil && w.IntN(4) == 0 {
+			op = Op{Kind: OpScan, Keys: &keys}
+		}
 		fallthrough
 	case OpGet:
 		if op.Lock = oneOf(w, 0, 0, 0, Shared, Exclusive); op.Lock != 0 {
 			op.IfLocked = oneOf(w, 0, NoWait, SkipLocked)
+		}
+		if op.Keys != nil && op.IfLocked == SkipLocked {
+			op.IfLocked = 0
 		}
 	case OpSavepoint, OpRollbackTo, OpRelease:
 		op.Key = oneOf(w, "s", "s", "s", "S")
@@ -484,10 +491,16 @@ func (x *clientTxn) recordAccesses() {
 		read(op.Key, strings.TrimPrefix(strconv.Itoa(sum-int(op.By)), "0")) // no value is 0
 		write(r.Value)
 	case op.Kind == OpScan:
-		if op.Limit > 0 && len(r.Pairs) == op.Limit {
+		if isFull := op.Limit > 0 && len(r.Pairs) == op.Limit; isFull && op.Reverse {
+			op.Key = r.Pairs[op.Limit-1].Key
+		} else if isFull {
 			op.To = r.Pairs[op.Limit-1].Key + "\x00"
 		}
-		for _, key := range keysBetween(op.Key, op.To) {
+		keys := keysBetween(op.Key, op.To)
+		if op.Keys != nil {
+			keys = *op.Keys
+		}
+		for _, key := range keys {
 			read(key, lastOf(r.Pairs, func(p Pair) bool { return p.Key == key }).Value)
 		}
 	case op.Kind == OpSavepoint:

@@ -1,5 +1,7 @@
 package view
 
+import "slices"
+
 // OpKind is the kind of an operation.
 type OpKind uint8
 
@@ -46,6 +48,8 @@ type Op struct {
 	// On a Savepoint it has another meaning: RollbackTo also releases the locks that were acquired
 	// since. Under two-phase locking, a key that was read keeps a shared lock.
 	NoLock bool
+	// Reverse makes a Scan start at the end of its span, and return its pairs in descending order.
+	Reverse bool
 
 	Key   string  // Scan: the first key; unused by Commit and Rollback
 	To    string  // Scan: the exclusive end; "" is unbounded
@@ -55,7 +59,30 @@ type Op struct {
 	Old   *string // CPut: the expected value; nil expects no value
 	New   *string // CPut: the new value; nil deletes
 
+	// Keys, if not nil, makes a Scan a batched read of these keys; see [BatchedRead]. It is a pointer
+	// so that operations can be compared with ==.
+	Keys *[]string
+
 	Filter RowFilter // Get, Scan: which changes of the keys read would matter; nil means all
+}
+
+// BatchedRead returns a Scan that reads the given keys with one request to each of their ranges. It
+// returns the keys that have a value. It waits, locks and conflicts as a Get of each key would, and
+// ignores the keys in between. The keys must ascend, and must not change until the result is there.
+func BatchedRead(keys []string) Op {
+	op := Op{Kind: OpScan, Keys: &keys}
+	if len(keys) > 0 {
+		op.Key, op.To = keys[0], keys[len(keys)-1]+"\x00"
+	}
+	return op
+}
+
+// BatchKeys returns the keys of a batched read, or nil for any other operation.
+func (op *Op) BatchKeys() []string {
+	if op.Keys == nil {
+		return nil
+	}
+	return *op.Keys
 }
 
 // RowFilter describes a read whose result depends only on some of the keys or values that it
@@ -67,11 +94,13 @@ type RowFilter interface {
 	Matters(key string, read, other *string) bool
 }
 
-// Same reports whether two operations are equal, comparing Old and New by value.
+// Same reports whether two operations are equal, comparing Old, New and Keys by value.
 func (op *Op) Same(other *Op) bool {
 	a, b := *op, *other
 	a.Old, a.New, b.Old, b.New, a.Filter, b.Filter = nil, nil, nil, nil, nil, nil
-	return a == b && equalStrings(op.Old, other.Old) && equalStrings(op.New, other.New)
+	a.Keys, b.Keys = nil, nil
+	hasSameOperands := equalStrings(op.Old, other.Old) && equalStrings(op.New, other.New)
+	return a == b && hasSameOperands && slices.Equal(op.BatchKeys(), other.BatchKeys())
 }
 
 func equalStrings(a, b *string) bool { return a == b || a != nil && b != nil && *a == *b }

@@ -8,7 +8,8 @@ import (
 func TestSameComparesByValue(t *testing.T) {
 	distinctOps := func() []Op {
 		empty, one := "", "1"
-		return []Op{{}, {Key: "a"}, {Old: &empty}, {Old: &one}, {New: &empty}, {New: &one}}
+		return []Op{{}, {Key: "a"}, {Old: &empty}, {Old: &one}, {New: &empty}, {New: &one},
+			{Reverse: true}, BatchedRead([]string{"a", "c"}), BatchedRead([]string{"a", "b", "c"})}
 	}
 	for i, a := range distinctOps() {
 		for k, b := range distinctOps() {

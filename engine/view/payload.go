@@ -1,6 +1,9 @@
 package view
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Payload holds the content of a trace event, a message or a log record as typed data, so that no
 // reader has to parse its text. The fields that do not apply are zero.
@@ -25,6 +28,12 @@ type Payload struct {
 	Limit      int    // of a scan; 0 for none
 	LockClause string // of a SCAN statement, as it is typed: "FOR UPDATE NOWAIT"
 	NumPairs   int    // in the reply to a scan, from a participant or to the client
+	IsReverse  bool   // of a scan
+
+	// A batched read is a scan of only some keys of its span. Of a large one Keys has only the first,
+	// and NumKeys counts them all. NumKeys is 0 for any other read.
+	Keys    List[string]
+	NumKeys int
 
 	// Expected is the value that a CPUT statement expects, unless it expects none. Writes then has
 	// the write that the statement asks for.
@@ -76,6 +85,12 @@ type Payload struct {
 
 	Sides List[List[string]] // of a partition: the nodes on each side
 	Link  Link               // of DROP, DUP and DELAY, with only that fault set
+}
+
+// ReadsKey reports whether the payload of a read or of a SCAN statement shows that it reads a key.
+func (p *Payload) ReadsKey(key string) bool {
+	isInSpan := p.From <= key && (p.To == "" || key < p.To)
+	return isInSpan && (p.NumKeys == 0 || slices.Contains(Items(p.Keys), key))
 }
 
 // PlannedParticipant is a range that a coordinator is about to ask to commit.

@@ -138,9 +138,19 @@ func namesOf(txns []uint64, name func(uint64) string) []string {
 
 func scanLabels(p *view.Payload) []string {
 	scan := "SCAN " + kvtext.Escape(keyspan.Describe(p.From, p.To))
+	if p.NumKeys > 0 {
+		scan = "SCAN batch of " + phrase.Count(p.NumKeys, "key")
+		return []string{scan + timestampSuffix(p.Snapshot), scan, "SCAN batch", "SCAN"}
+	}
+	if p.IsReverse {
+		scan = "reverse " + scan
+	}
 	long := scan + timestampSuffix(p.Snapshot)
 	if p.Limit > 0 {
 		long += fmt.Sprint(" limit ", p.Limit)
+	}
+	if p.IsReverse {
+		return []string{long, scan, "reverse SCAN", "SCAN"}
 	}
 	return []string{long, scan, "SCAN"}
 }

@@ -21,14 +21,24 @@ const (
 	maxChecks   = 20      // the runs of the checker for one transaction
 )
 
+// readKeys identifies the keys that a read asks for.
+type readKeys struct {
+	view.KeySpan
+	batch view.List[string]
+}
+
+func keysOf(read *view.Payload) readKeys {
+	return readKeys{view.KeySpan{From: read.From, To: read.To}, read.Keys}
+}
+
 // reads returns the latest successful read of each span, newest first. It returns nil without a cluster.
 func (t *Txn) reads() (reads []*Message) {
-	seen := map[view.KeySpan]bool{}
+	seen := map[readKeys]bool{}
 	for _, m := range slices.Backward(t.Messages) {
 		if t.Cluster == nil || len(reads) == maxReads {
 			break
 		}
-		span := view.KeySpan{From: m.Sent.Payload.From, To: m.Sent.Payload.To}
+		span := keysOf(&m.Sent.Payload)
 		hasSucceeded := m.Reply != nil && !m.Reply.IsRejection()
 		if m.Is(view.MsgRead, view.MsgScan) && hasSucceeded && !seen[span] {
 			seen[span] = true
@@ -39,11 +49,24 @@ func (t *Txn) reads() (reads []*Message) {
 }
 
 // nextVersion returns the oldest version of another transaction that is newer than the snapshot of a read.
-func (t *Txn) nextVersion(m *Message) (_ engine.VersionView, found bool) {
+func (t *Txn) nextVersion(m *Message) (oldest engine.VersionView, found bool) {
 	read := &m.Sent.Payload
-	version, found := t.Cluster.Tooling().NextVersion(read.From, read.To, read.Snapshot)
+	if read.NumKeys == 0 {
+		return t.nextVersionIn(read.From, read.To, read.Snapshot)
+	}
+	for _, key := range view.Items(read.Keys) {
+		version, hasNext := t.nextVersionIn(key, key+"\x00", read.Snapshot)
+		if hasNext && (!found || version.CommitTS < oldest.CommitTS) {
+			oldest, found = version, true
+		}
+	}
+	return oldest, found
+}
+
+func (t *Txn) nextVersionIn(from, to string, snapshot uint64) (_ engine.VersionView, found bool) {
+	version, found := t.Cluster.Tooling().NextVersion(from, to, snapshot)
 	if found && version.Txn == t.ID {
-		return t.Cluster.Tooling().NextVersion(read.From, read.To, version.CommitTS)
+		return t.Cluster.Tooling().NextVersion(from, to, version.CommitTS)
 	}
 	return version, found
 }

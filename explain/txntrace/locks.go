@@ -161,7 +161,7 @@ func (t *Txn) HasRead(key string) bool { return t.lastReadOf(key, Now) != nil }
 func (t *Txn) lastReadOf(key string, before uint64) *Event {
 	return t.Last(before, func(e *Event) bool {
 		isRead := e.Type == EventSend && e.Msg.Is(view.MsgRead, view.MsgScan)
-		return isRead && e.Msg.Previous == nil && isInSpan(key, e.Payload.From, e.Payload.To)
+		return isRead && e.Msg.Previous == nil && e.Payload.ReadsKey(key)
 	})
 }
 

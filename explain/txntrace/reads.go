@@ -161,7 +161,8 @@ func (t *Txn) mayBeBehind(r *ReadResult) bool {
 	}
 	return slices.ContainsFunc(t.requestsOf(r), func(m *Message) bool {
 		_, hasNewer := t.nextVersion(m)
-		return hasNewer || t.IsDown(m.To.Node)
+		hasUnlistedKeys := m.Sent.Payload.NumKeys > len(view.Items(m.Sent.Payload.Keys))
+		return hasNewer || hasUnlistedKeys || t.IsDown(m.To.Node)
 	})
 }
 
@@ -179,7 +180,7 @@ func (t *Txn) requestsOf(r *ReadResult) []*Message {
 func (t *Txn) reaches(m *Message, key string) bool {
 	const maxLookups = 64
 	read := &m.Sent.Payload
-	if !isInSpan(key, read.From, read.To) {
+	if !read.ReadsKey(key) {
 		return false
 	}
 	if read.Limit == 0 || read.Limit > maxLookups || m.Reply.Sent.Payload.NumPairs < read.Limit {
@@ -187,9 +188,12 @@ func (t *Txn) reaches(m *Message, key string) bool {
 	}
 	numBefore := 0
 	spans := []view.KeySpan{{From: read.From, To: key}}
+	if read.IsReverse {
+		spans[0] = view.KeySpan{From: key + "\x00", To: read.To}
+	}
 	for i := 0; i < min(len(spans), maxLookups) && numBefore < read.Limit; i++ {
 		span := spans[i]
-		if span.From >= span.To {
+		if span.To != "" && span.From >= span.To {
 			continue
 		}
 		other, found := t.Cluster.Tooling().NextVersion(span.From, span.To, 0)
@@ -206,7 +210,7 @@ func (t *Txn) reaches(m *Message, key string) bool {
 
 // findChange compares each request of a statement with the first read of the same keys. A scan has one for each range.
 func (t *Txn) findChange(r *ReadResult) {
-	firstRead := map[view.KeySpan]*Message{}
+	firstRead := map[readKeys]*Message{}
 	for _, m := range t.Messages {
 		read := &m.Sent.Payload
 		isAnswered := m.Reply != nil && !m.Reply.IsRejection()
@@ -214,7 +218,7 @@ func (t *Txn) findChange(r *ReadResult) {
 		if !isAnswered || !isComparable || r.HasOwnWrites {
 			continue
 		}
-		span := view.KeySpan{From: read.From, To: read.To}
+		span := keysOf(read)
 		if m.Sent.Seq < r.Statement.Seq {
 			firstRead[span] = cmp.Or(firstRead[span], m)
 		} else if first := firstRead[span]; first != nil && m.Sent.Seq < r.Seq {

@@ -126,6 +126,5 @@ func writesKeyOf(v *engine.TraceView, statement *Event) bool {
 	if statement.Statement() != "SCAN" {
 		return IsWriteOf(v, statement.Key())
 	}
-	span := &statement.Payload
-	return IsWriteOf(v, v.Key()) && isInSpan(v.Key(), span.From, span.To)
+	return IsWriteOf(v, v.Key()) && statement.Payload.ReadsKey(v.Key())
 }

@@ -118,15 +118,18 @@ func (w *writer) ruleOfStaleRead(r *txntrace.ReadResult) *rule {
 }
 
 func describeScan(r *txntrace.ReadResult, when string) string {
-	n := r.Payload.NumPairs
+	n, read := r.Payload.NumPairs, "a scan"
+	if r.Statement.Payload.NumKeys > 0 {
+		read = "a batched read"
+	}
 	switch {
 	case r.HasOwnWrites:
-		return fmt.Sprintf("found %s in a scan, which shows its own writes and otherwise the versions that were newest %s",
-			phrase.Count(n, "key"), when)
+		return fmt.Sprintf("found %s in %s, which shows its own writes and otherwise the versions that were newest %s",
+			phrase.Count(n, "key"), read, when)
 	case n == 0:
-		return "found no key in a scan, because none existed " + when
+		return "found no key in " + read + ", because none existed " + when
 	}
-	return fmt.Sprintf("found %s in a scan, %s the version that was newest %s", phrase.Count(n, "key"),
+	return fmt.Sprintf("found %s in %s, %s the version that was newest %s", phrase.Count(n, "key"), read,
 		phrase.Form(n, "in", "each in"), when)
 }
 

@@ -111,7 +111,7 @@ func (w *writer) reasonOf(m *txntrace.Message) string {
 // hasOnlyRead reports whether a commit is rejected for a key that the transaction has read, and has not written.
 func (w *writer) hasOnlyRead(rejection *txntrace.Message) bool {
 	key := rejection.Sent.Payload.Key
-	isRead := func(m *txntrace.Message) bool { return m.Is(view.MsgRead) && m.Sent.Payload.From == key }
+	isRead := func(m *txntrace.Message) bool { return readsSingleKey(m, key) }
 	return !rejection.Is(view.MsgGranted) && slices.ContainsFunc(w.Messages, isRead) && !w.HasWritten(key)
 }
 

@@ -237,17 +237,22 @@ func (w *writer) ruleOfRejection(m *txntrace.Message) *rule {
 	return nil
 }
 
+// readsSingleKey reports whether a message asks for a key by name, alone or in a batched read.
+func readsSingleKey(m *txntrace.Message, key string) bool {
+	read := &m.Sent.Payload
+	return (m.Is(view.MsgRead) || read.NumKeys > 0) && read.ReadsKey(key)
+}
+
 // hasOnlyScanned reports whether a key is in a span that the transaction scanned, and was neither read nor
 // written by itself.
 func (w *writer) hasOnlyScanned(key string) bool {
 	isScanned := false
 	for _, m := range w.Messages {
 		read := &m.Sent.Payload
-		if m.Is(view.MsgRead) && read.From == key {
+		if readsSingleKey(m, key) {
 			return false
 		}
-		isInSpan := read.From <= key && (read.To == "" || key < read.To)
-		isScanned = isScanned || (m.Is(view.MsgScan) && isInSpan)
+		isScanned = isScanned || (m.Is(view.MsgScan) && read.ReadsKey(key))
 	}
 	return key != "" && isScanned && !w.HasWritten(key)
 }

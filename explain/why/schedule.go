@@ -97,6 +97,8 @@ func (w *writer) describeAccess(statement, reply *txntrace.Event) string {
 	switch {
 	case operation.HasRejectedValue(reply.TraceView):
 		return "read " + key + " in a failed " + d.Word
+	case statement.Payload.NumKeys > 0:
+		return "found " + phrase.Count(reply.Payload.NumPairs, "key") + " in a batched read of " + phrase.Number(statement.Payload.NumKeys)
 	case d.Returns == operation.Pairs:
 		return "found " + phrase.Count(reply.Payload.NumPairs, "key") + " in a scan " + w.describeSpan(statement.Payload.From, statement.Payload.To)
 	case d.OnlyReads() && result.Exists:

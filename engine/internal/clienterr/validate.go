@@ -71,6 +71,32 @@ func checkLockOptions(op *view.Op, readOnly bool) error {
 	return nil
 }
 
+// checkScan validates the limit of a scan, and the keys of a batched read.
+func checkScan(op *view.Op) error {
+	keys := op.BatchKeys()
+	switch {
+	case op.Limit < 0:
+		return Limitf("a limit must not be negative. 0 means no limit.")
+	case op.Keys == nil:
+		return nil
+	case len(keys) == 0:
+		return Limitf("a batched read needs at least one key.")
+	case op.Limit > 0 || op.Reverse || op.IfLocked == view.SkipLocked:
+		return Limitf("a batched read reads all its keys. It cannot have Limit, Reverse or SkipLocked.")
+	case keys[0] < op.Key || (op.To != "" && keys[len(keys)-1] >= op.To):
+		return Limitf("the keys of a batched read must lie in [Key, To). view.BatchedRead sets both.")
+	}
+	for i, key := range keys {
+		if err := CheckKey(key); err != nil {
+			return err
+		}
+		if i > 0 && keys[i-1] >= key {
+			return Limitf("the keys of a batched read must ascend, but %q follows %q.", key, keys[i-1])
+		}
+	}
+	return nil
+}
+
 // CheckOp validates op, independently of what its transaction has done so far.
 func CheckOp(op *view.Op, readOnly bool) error {
 	// As in PostgreSQL, a read-only transaction may lock a table (rule L18 in protocol.md).
@@ -84,10 +110,9 @@ func CheckOp(op *view.Op, readOnly bool) error {
 	}
 	switch {
 	case op.Kind == view.OpScan:
-		if op.Limit < 0 {
-			return Limitf("a limit must not be negative. 0 means no limit.")
-		}
-		return nil
+		return checkScan(op)
+	case op.Reverse, op.Keys != nil:
+		return Limitf("only a scan can have Reverse or Keys.")
 	case op.Kind.OnSavepoint():
 		return CheckName(op.Key)
 	case operation.Of(op.Kind).OnlyReads():

@@ -100,6 +100,9 @@ func (l *TxnLog) charge(op *txn.Op, reply *txn.Reply) bool {
 	for i := range reply.Pairs {
 		bytes += itemBytes + len(reply.Pairs[i].Key) + len(reply.Pairs[i].Value)
 	}
+	if op.Keys != nil { // each key without a value has an entry too
+		bytes += (len(*op.Keys) - len(reply.Pairs)) * (itemBytes + len(op.Key))
+	}
 	b := l.chunk.budget
 	if int64(l.bytes)+int64(bytes) > b.max/16 {
 		hasWritten := operation.Of(op.Kind).Writes() || slices.ContainsFunc(l.txn().Ops, b.writesData)

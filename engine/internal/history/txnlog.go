@@ -278,6 +278,11 @@ func (l *TxnLog) RecordOp(op *txn.Op, reply *txn.Reply, snapshot base.TS) {
 	ops, readTS := l.txn().Ops, uint64(snapshot)
 	d := operation.Of(op.Kind)
 	switch {
+	case op.Keys != nil:
+		ops = appendBatch(ops, *op.Keys, reply, readTS)
+	case op.Reverse && op.IfLocked != view.SkipLocked:
+		forward, forwardReply := forwardScanOf(op, reply)
+		ops = append(ops, l.chunk.scanOf(forward, forwardReply, readTS))
 	case op.Kind == view.OpScan:
 		if op.IfLocked != view.SkipLocked {
 			ops = append(ops, l.chunk.scanOf(op, reply, readTS))

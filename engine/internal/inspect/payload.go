@@ -36,7 +36,10 @@ func payloadOf(e *effect.Event) (p view.Payload) {
 	if e.IsAbridged {
 		p.NumWrites, p.NumReads = e.Payload.NumWrites, e.Payload.NumReads
 	}
-	if _, is := e.Msg.(*msg.ScanReply); is {
+	switch e.Msg.(type) {
+	case *msg.Scan:
+		p.NumKeys = int(e.Details().Count)
+	case *msg.ScanReply:
 		p.NumPairs = int(e.Details().Count)
 	}
 	return p
@@ -159,7 +162,7 @@ func messagePayload(m msg.Message) view.Payload {
 		return readPayload(base.KeySpan(m.Key), m.ReadTS)
 	case *msg.Scan:
 		p := readPayload(m.Span, m.ReadTS)
-		p.Limit = m.Limit
+		p.Limit, p.IsReverse, p.Keys = m.Limit, m.Reverse, view.ListOf(m.Keys...)
 		return p
 
 	case *msg.Waiting:

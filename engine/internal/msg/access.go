@@ -8,7 +8,12 @@ func EachAccess(m Message, fn func(s base.Span, writes bool)) {
 	case *Read:
 		fn(base.KeySpan(m.Key), false)
 	case *Scan:
-		fn(m.Span, false)
+		if m.Keys == nil {
+			fn(m.Span, false)
+		}
+		for _, key := range m.Keys {
+			fn(base.KeySpan(key), false)
+		}
 	case *Lock:
 		fn(base.KeySpan(m.Key), true)
 	case *Prepare:

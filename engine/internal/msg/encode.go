@@ -216,6 +216,7 @@ func (m *Scan) append(b []byte) []byte {
 	b = codec.AppendSpan(b, m.Span)
 	b = appendTS(appendTS(b, m.ReadTS), m.UncertaintyLimit)
 	b = codec.AppendUint(b, uint64(m.Limit))
+	b = codec.AppendList(codec.AppendBool(b, m.Reverse), m.Keys, codec.AppendString)
 	return codec.AppendList(b, m.OwnWrites, codec.AppendString)
 }
 
@@ -226,18 +227,19 @@ func (m *Scan) decode(d *codec.Decoder) {
 		d.Fail(errMessage)
 	}
 	m.Limit = int(limit)
+	m.Reverse, m.Keys = d.Bool(), codec.List(d, (*codec.Decoder).String)
 	m.OwnWrites = codec.List(d, (*codec.Decoder).String)
 }
 
 func (m *ScanReply) append(b []byte) []byte {
 	b = codec.AppendUint(b, m.Seq)
-	b = AppendPairs(b, m.Pairs)
+	b = AppendPairs(AppendPairs(b, m.Pairs), m.Tombstones)
 	b = codec.AppendBool(b, m.More)
 	return AppendReason(b, m.Failure)
 }
 
 func (m *ScanReply) decode(d *codec.Decoder) {
-	m.Seq, m.Pairs, m.More = d.Uint(), DecodePairs(d), d.Bool()
+	m.Seq, m.Pairs, m.Tombstones, m.More = d.Uint(), DecodePairs(d), DecodePairs(d), d.Bool()
 	m.Failure = DecodeReason(d)
 }
 

@@ -35,6 +35,10 @@ type Scan struct {
 	Span   base.Span
 	ReadTS base.TS
 	Limit  int // 0 for no limit
+	// Reverse asks for descending order, so that the limit counts from the end of the span (R6).
+	Reverse bool
+	// Keys, if not nil, are the only keys of the span to read, in order: a batched read (R7).
+	Keys []string
 	// OwnWrites lists the keys that the transaction has written, in order. The scan never waits at
 	// them (rule R1 in protocol.md).
 	OwnWrites []string
@@ -49,6 +53,19 @@ type ScanReply struct {
 	Pairs   []Pair
 	More    bool
 	Failure Reason
+	// Tombstones has the keys of a batched read whose version in the snapshot is a deletion.
+	Tombstones []Pair
+}
+
+// Covered returns the part of the span that a scan has read when it has found these pairs, and
+// has stopped at its limit.
+func Covered(span base.Span, pairs []Pair, isReverse bool) base.Span {
+	if last := pairs[len(pairs)-1].Key; isReverse {
+		span.Lo = last
+	} else {
+		span.Hi = last + "\x00"
+	}
+	return span
 }
 
 // Lock requests the lock of a key (L1). On granting it, the participant checks that the key has no
@@ -161,10 +178,24 @@ func readFailureFacts(r *Reason) base.Facts {
 
 func (m *Scan) Facts() base.Facts {
 	text := fmt.Sprintf("[%s, %s) %v", m.Span.Lo, m.Span.Hi, m.ReadTS)
+	if m.Keys != nil {
+		text = DescribeBatch(len(m.Keys), m.Keys[0]) + " " + m.ReadTS.String()
+	}
+	if m.Reverse {
+		text += " reverse"
+	}
 	if m.Limit > 0 {
 		text += fmt.Sprintf(" limit %d", m.Limit)
 	}
-	return base.Facts{TS: uint64(m.ReadTS), Text: text}
+	return base.Facts{TS: uint64(m.ReadTS), Text: text, Count: uint64(len(m.Keys))}
+}
+
+// DescribeBatch returns the text of a batched read in the trace.
+func DescribeBatch(numKeys int, first string) string {
+	if numKeys == 1 {
+		return "batch of 1 key, " + first
+	}
+	return "batch of " + strconv.Itoa(numKeys) + " keys from " + first
 }
 
 func (m *ScanReply) Facts() base.Facts {

@@ -19,10 +19,15 @@ func (s *Store) seek(lo string, fn func(*Record) bool) {
 		return
 	}
 	// The tree reads the pivot only before the first call of fn, so fn may seek again.
+	treeOf(s).Ascend(s.pivotAt(lo), fn)
+}
+
+// pivotAt returns a record that compares as key does. It is valid until the next call.
+func (s *Store) pivotAt(key string) *Record {
 	pivot := &s.scanBuffer().pivot
-	*pivot = Record{Key: lo}
-	copy(pivot.keyBuf[:], lo)
-	treeOf(s).Ascend(pivot, fn)
+	*pivot = Record{Key: key}
+	copy(pivot.keyBuf[:], key)
+	return pivot
 }
 
 func (s *Store) scanBuffer() *scanBuffer {
@@ -82,6 +87,41 @@ func (s *Store) AscendBatches(span base.Span, expected int, fn func([]*Record) b
 		isPastSpan := len(batch)%boundInterval == 0 && span.Hi != "" && r.Key >= span.Hi
 		return (len(batch) < size && !isPastSpan) || flush()
 	})
+	if len(batch) > 0 {
+		flush()
+	}
+	buf.batch = batch
+}
+
+// DescendBatches is AscendBatches in descending order.
+func (s *Store) DescendBatches(span base.Span, expected int, fn func([]*Record) bool) {
+	buf := s.scanBuffer()
+	batch, size := buf.batch[:0], max(1, min(expected, maxBatch))
+	flush := func() (more bool) {
+		s.prefetch(batch)
+		more = fn(batch)
+		clear(batch)
+		batch = batch[:0]
+		return more
+	}
+	isAtEnd := span.Hi != "" // the tree starts at the record of span.Hi, if there is one
+	collect := func(r *Record) bool {
+		isExcluded := isAtEnd && r.Key == span.Hi
+		isAtEnd = false
+		switch {
+		case isExcluded:
+			return true
+		case r.Key < span.Lo:
+			return false
+		}
+		batch = append(batch, r)
+		return len(batch) < size || flush()
+	}
+	if span.Hi == "" {
+		treeOf(s).Reverse(collect)
+	} else {
+		treeOf(s).Descend(s.pivotAt(span.Hi), collect)
+	}
 	if len(batch) > 0 {
 		flush()
 	}

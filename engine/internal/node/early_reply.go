@@ -87,6 +87,9 @@ func (h *host) mayReplyEarly(m msg.Message) bool {
 		for i := range m.Pairs {
 			newest = max(newest, m.Pairs[i].Version().TS)
 		}
+		for i := range m.Tombstones {
+			newest = max(newest, m.Tombstones[i].TS)
+		}
 	case *msg.LockReply: // a crash that discards the records also discards the lock (rule L5)
 		newest, failure = m.Version.TS, m.Failure.Code
 	// A coordinator on this node appends its decision to the same log, after the PREPARED record, and

@@ -7,6 +7,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
+	"conclave/engine/internal/mvcc"
 	"conclave/engine/internal/slab"
 )
 
@@ -62,7 +63,11 @@ func (p *Participant) tryScan(m *msg.Scan, out *effect.List) (waitAt *record) {
 	}
 	reply.Header, reply.Seq, reply.Failure = m.Header, m.Seq, p.checkSnapshot(m.ReadTS)
 	if reply.Failure.Code == msg.None {
-		reply.Pairs, reply.More, waitAt = p.scanPairs(m, out)
+		if m.Keys != nil {
+			reply.Pairs, reply.Tombstones, waitAt = p.readBatch(m)
+		} else {
+			reply.Pairs, reply.More, waitAt = p.scanPairs(m, out)
+		}
 		if waitAt != nil {
 			return waitAt
 		}
@@ -72,6 +77,32 @@ func (p *Participant) tryScan(m *msg.Scan, out *effect.List) (waitAt *record) {
 	}
 	out.Send(reply)
 	return nil
+}
+
+// readBatch returns the values and the tombstones of the keys of a batched read, or the record to
+// wait at (R7). It omits the keys that the transaction has written.
+func (p *Participant) readBatch(m *msg.Scan) (pairs, tombstones []msg.Pair, waitAt *record) {
+	pairs = make([]msg.Pair, 0, len(m.Keys))
+	bound := intentBound(m.ReadTS, m.UncertaintyLimit)
+	for i, key := range m.Keys {
+		if i%mvcc.MaxPrefetch == 0 {
+			p.keys.Prefetch(m.Keys[i:])
+		}
+		rec := p.keys.Find(key)
+		if rec == nil || isOwnWrite(m, key) {
+			continue
+		}
+		if blocksRead(rec, m.Txn, bound) {
+			return nil, nil, rec
+		}
+		switch v := rec.PackedAt(m.ReadTS); {
+		case !v.IsAbsent():
+			pairs = append(pairs, msg.Pair{Key: rec.Key, Value: v.Data(), TS: v.TS(), Txn: v.Txn()})
+		case v.TS() != 0:
+			tombstones = append(tombstones, msg.Pair{Key: rec.Key, TS: v.TS(), Txn: v.Txn()})
+		}
+	}
+	return pairs, tombstones, nil
 }
 
 // scanPairs returns the pairs of a scan and whether it stopped at its limit, or the record to wait
@@ -90,7 +121,7 @@ func (p *Participant) scanPairs(
 	} else if m.Limit > 0 && expected > longScan {
 		pairs = out.PairPool.New(m.Limit)
 	}
-	p.keys.AscendBatches(m.Span, expected+1, func(records []*record) bool {
+	collect := func(records []*record) bool {
 		list := pairs // a local variable is faster than a captured one
 		for _, rec := range records {
 			n := len(list)
@@ -112,7 +143,12 @@ func (p *Participant) scanPairs(
 		}
 		pairs = list
 		return !more && waitAt == nil
-	})
+	}
+	if m.Reverse {
+		p.keys.DescendBatches(m.Span, expected+1, collect)
+	} else {
+		p.keys.AscendBatches(m.Span, expected+1, collect)
+	}
 	return pairs, more, waitAt
 }
 

@@ -32,15 +32,23 @@ func uncertainty(rec *record, readTS, limit base.TS) msg.Reason {
 
 // checkScanUncertainty fails a scan's reply if a key that it covers has an uncertain version.
 func (p *Participant) checkScanUncertainty(m *msg.Scan, reply *msg.ScanReply) {
-	span := m.Span
-	if reply.More {
-		span.Hi = reply.Pairs[len(reply.Pairs)-1].Key + "\x00"
-	}
-	p.keys.Ascend(span, func(rec *record) bool {
+	isCertain := func(rec *record) bool {
 		if isUncertain(rec, m.ReadTS, m.UncertaintyLimit) && !isOwnWrite(m, rec.Key) {
 			reply.Failure = uncertainty(rec, m.ReadTS, m.UncertaintyLimit)
-			reply.Pairs, reply.More = nil, false
+			reply.Pairs, reply.Tombstones, reply.More = nil, nil, false
 		}
 		return reply.Failure.Code == msg.None
-	})
+	}
+	switch {
+	case m.Keys != nil:
+		for _, key := range m.Keys {
+			if rec := p.keys.Find(key); rec != nil && !isCertain(rec) {
+				return
+			}
+		}
+	case reply.More:
+		p.keys.Ascend(msg.Covered(m.Span, reply.Pairs, m.Reverse), isCertain)
+	default:
+		p.keys.Ascend(m.Span, isCertain)
+	}
 }

@@ -116,6 +116,22 @@ func (d *Directory) Locate(key string) *Descriptor {
 	return last.at
 }
 
+// LocateBefore returns the range that holds the keys just below end. An empty end is unbounded.
+func (d *Directory) LocateBefore(end string) *Descriptor {
+	b := len(d.blocks) - 1
+	if end == "" {
+		return &d.blocks[b][len(d.blocks[b])-1]
+	}
+	if b = d.blockOf(end); d.blocks[b][0].Span.Lo == end {
+		b--
+	}
+	i := index(d.blocks[b], end)
+	if d.blocks[b][i].Span.Lo == end {
+		i--
+	}
+	return &d.blocks[b][i]
+}
+
 // blockOf returns the position of the block that holds key. This binary search and that of index
 // are written out because they are on the path of every read and write, where a closure would cost
 // more than the search.

@@ -68,8 +68,10 @@ func abridgeMessage(m msg.Message) msg.Message {
 	isLarge := func(b *msg.Batch) bool { return len(b.Writes)+len(b.Reads)+len(b.Locks) > maxItems }
 	switch m := m.(type) {
 	case *msg.Scan:
-		if len(m.OwnWrites) > maxItems {
-			return withHeader(&msg.Scan{Span: m.Span, ReadTS: m.ReadTS, Limit: m.Limit}, m)
+		if len(m.OwnWrites) > maxItems || len(m.Keys) > maxItems {
+			short := *m
+			short.OwnWrites, short.Keys = nil, m.Keys[:min(len(m.Keys), maxItems)]
+			return &short
 		}
 	case *msg.Prepare:
 		if isLarge(&m.Batch) {

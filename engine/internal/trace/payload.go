@@ -22,7 +22,7 @@ import (
 // so they are formatted only when the event is read.
 func (r *Recorder) AddOp(h Header, t *txn.Txn, op *txn.Op) {
 	var f base.Facts
-	if op.Kind != view.OpScan || op.Lock != 0 {
+	if op.Kind != view.OpScan || op.Lock != 0 || op.Keys != nil {
 		f = op.Facts()
 	}
 	r.AddStatement(h, &f, t, op)
@@ -41,6 +41,9 @@ func (r *Recorder) AddStatement(h Header, f *base.Facts, t *txn.Txn, op *txn.Op)
 		b = append(b, byte(op.Kind))
 		b = codec.AppendString(codec.AppendString(b, op.Key), op.To)
 		b = codec.AppendString(codec.AppendUint(b, uint64(max(op.Limit, 0))), op.LockClause())
+		keys := (*view.Op)(op).BatchKeys()
+		b = codec.AppendUint(codec.AppendBool(b, op.Reverse), uint64(len(keys)))
+		b = codec.AppendList(b, keys[:min(len(keys), maxItems)], codec.AppendString)
 	}
 	r.countWait()
 	r.wait.isWaiting = false
@@ -63,8 +66,10 @@ func readStatement(d *codec.Decoder, e *effect.Event) {
 		p.From, p.To = d.String(), d.String()
 		p.Limit = int(d.Uint())
 		p.LockClause = d.String()
+		p.IsReverse, p.NumKeys = d.Bool(), int(d.Uint())
+		p.Keys = view.ListOf(codec.List(d, (*codec.Decoder).String)...)
 		if e.Facts.Request == "" {
-			scan := txn.Op{Kind: view.OpScan, Key: p.From, To: p.To, Limit: p.Limit}
+			scan := txn.Op{Kind: view.OpScan, Key: p.From, To: p.To, Limit: p.Limit, Reverse: p.IsReverse}
 			e.Facts = scan.Facts()
 		}
 	}

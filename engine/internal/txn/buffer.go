@@ -1,6 +1,8 @@
 package txn
 
 import (
+	"slices"
+
 	"github.com/tidwall/btree"
 
 	"conclave/engine/internal/base"
@@ -123,6 +125,35 @@ func (b *buffer) ascend(s base.Span, fn func(base.Write) bool) {
 	}
 }
 
+// descend is ascend in descending order.
+func (b *buffer) descend(s base.Span, fn func(base.Write) bool) {
+	visit := func(key string, w base.Write) bool {
+		isAbove := s.Hi != "" && key >= s.Hi
+		return isAbove || (key >= s.Lo && fn(w))
+	}
+	switch {
+	case b.tree == nil:
+		for _, w := range slices.Backward(b.small) {
+			if !visit(w.Key, w) {
+				return
+			}
+		}
+	case s.Hi == "":
+		treeOf(b).Reverse(visit)
+	default:
+		treeOf(b).Descend(s.Hi, visit)
+	}
+}
+
+// scan calls ascend, or descend if isReverse is set.
+func (b *buffer) scan(s base.Span, isReverse bool, fn func(base.Write) bool) {
+	if isReverse {
+		b.descend(s, fn)
+	} else {
+		b.ascend(s, fn)
+	}
+}
+
 // hasAnyIn reports whether a key of the span is written.
 func (b *buffer) hasAnyIn(s base.Span) (has bool) {
 	b.ascend(s, func(base.Write) bool {
@@ -145,19 +176,27 @@ func (b *buffer) all() []base.Write {
 	return writes
 }
 
-// keysIn returns the written keys in the span, and how many of them are deletions. If limit is
-// positive, it shortens the span to end after that many written values, because a scan with that
+// keysIn returns the written keys in the span, in key order, and how many of them are deletions. If
+// limit is positive, it shortens the span to that many written values, because a scan with that
 // limit cannot get further.
-func (b *buffer) keysIn(s *base.Span, limit int) (keys []string, deleted int) {
-	b.ascend(*s, func(w base.Write) bool {
+func (b *buffer) keysIn(s *base.Span, limit int, isReverse bool) (keys []string, deleted int) {
+	b.scan(*s, isReverse, func(w base.Write) bool {
 		keys = append(keys, w.Key)
-		if w.Value.Tombstone {
+		switch {
+		case w.Value.Tombstone:
 			deleted++
-		} else if len(keys)-deleted == limit {
+			return true
+		case len(keys)-deleted != limit:
+			return true
+		case isReverse:
+			s.Lo = w.Key
+		default:
 			s.Hi = w.Key + "\x00"
-			return false
 		}
-		return true
+		return false
 	})
+	if isReverse {
+		slices.Reverse(keys)
+	}
 	return keys, deleted
 }

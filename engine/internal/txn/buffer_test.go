@@ -72,7 +72,7 @@ func checkSpan(t *rapid.T, b *buffer, sorted []base.Write, span base.Span) {
 	}
 	same := func(key string, w base.Write) bool { return key == w.Key }
 	whole := span
-	keys, n := b.keysIn(&whole, 0)
+	keys, n := b.keysIn(&whole, 0, false)
 	if !slices.EqualFunc(keys, within, same) || n != tombstones || whole != span {
 		t.Fatalf("keysIn(%+v) = %v, %d; want %v, %d", whole, keys, n, within, tombstones)
 	}
@@ -80,7 +80,7 @@ func checkSpan(t *rapid.T, b *buffer, sorted []base.Write, span base.Span) {
 	if values == 0 {
 		return
 	}
-	keys, n = b.keysIn(&span, values)
+	keys, n = b.keysIn(&span, values, false)
 	if len(keys)-n != values || span.Hi != keys[len(keys)-1]+"\x00" {
 		t.Fatalf("keysIn with limit %d = %v, span ends at %q", values, keys, span.Hi)
 	}

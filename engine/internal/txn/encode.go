@@ -273,6 +273,8 @@ func (s *statement) append(b []byte) []byte {
 	b = codec.AppendBool(codec.AppendBool(b, s.locked), s.op.SameSnapshot)
 	b = codec.AppendBool(b, s.op.isTableLock())
 	if s.op.Kind == view.OpScan {
+		b = codec.AppendList(codec.AppendBool(b, s.op.Reverse), s.op.batchKeys(), codec.AppendString)
+		b = msg.AppendPairs(b, s.tombstones)
 		b = codec.AppendSpan(b, s.rest)
 		b = codec.AppendSpan(b, s.piece)
 		b = msg.AppendPairs(msg.AppendPairs(b, s.results), s.found)
@@ -301,6 +303,11 @@ func (s *statement) decode(d *codec.Decoder) {
 	}
 	if s.op.Kind == view.OpScan {
 		s.scanState = new(scanState)
+		s.op.Reverse = d.Bool()
+		if keys := codec.List(d, (*codec.Decoder).String); keys != nil {
+			s.op.Keys = &keys
+		}
+		s.tombstones = msg.DecodePairs(d)
 		s.rest, s.piece, s.results = codec.Span(d), codec.Span(d), msg.DecodePairs(d)
 		s.found, s.skipped = msg.DecodePairs(d), codec.List(d, (*codec.Decoder).String)
 		s.done, s.needsRescan = d.Bool(), d.Bool()
@@ -317,7 +324,7 @@ func (r *Reply) append(b []byte) []byte {
 	b = codec.AppendVersion(b, r.Version)
 	b = codec.AppendVersion(b, r.Previous)
 	b = codec.AppendBool(b, r.Pairs != nil)
-	b = msg.AppendPairs(b, r.Pairs)
+	b = msg.AppendPairs(msg.AppendPairs(b, r.Pairs), r.Tombstones)
 	b = codec.AppendBool(b, r.Committed)
 	b = appendTS(b, r.CommitTS)
 	b = codec.AppendUint(b, uint64(r.Phases))
@@ -332,7 +339,7 @@ func decodeReply(d *codec.Decoder) (r Reply) {
 	r.Found, r.Version, r.Previous = d.Bool(), codec.Version(d), codec.Version(d)
 	// A scan that found nothing has an empty list of pairs; any other reply has nil.
 	hasPairs := d.Bool()
-	r.Pairs = msg.DecodePairs(d)
+	r.Pairs, r.Tombstones = msg.DecodePairs(d), msg.DecodePairs(d)
 	if hasPairs && r.Pairs == nil {
 		r.Pairs = []msg.Pair{}
 	} else if !hasPairs && r.Pairs != nil {

@@ -42,8 +42,8 @@ func TestEveryFieldIsAccountedFor(t *testing.T) {
 			"ReadsWithLock", // EXPLORE does not set it
 			"AsOf"}},
 		{Reply{}, []string{
-			"Failure", "Aborted", "Found", "Version", "Previous", "Pairs", "Committed", "CommitTS",
-			"Phases", "Votes",
+			"Failure", "Aborted", "Found", "Committed", "Version", "Previous", "Pairs", "Tombstones",
+			"CommitTS", "Phases", "Votes",
 		}},
 		{Vote{}, []string{"Range", "Value", "ReadOnly"}},
 		{Wait{}, []string{"Key", "Holder", "InDoubt", "UntilTTL"}},
@@ -61,14 +61,14 @@ func TestEveryFieldIsAccountedFor(t *testing.T) {
 		{Participant{}, []string{"Request", "Batch", "Vote", "Answered", "wasReadOnly"}},
 		{statement{}, []string{"Request", "txn", "op", "readTS", "locked", "scanState"}},
 		{scanState{}, []string{
-			"rest", "piece", "done", "results", "found", "skipped", "needsRescan",
+			"rest", "piece", "done", "results", "tombstones", "found", "skipped", "needsRescan",
 			"locksFirst", // only with ReadsWithLock
 		}},
 		{Op{}, []string{
 			"Kind", "Lock", "IfLocked", "Part", "SameSnapshot",
 			"SetsSnapshot", // it only sets Txn.pinned and lockState.defersSnapshot
 			"NoLock",       // it only sets statement.locked and undoLog.releasesLocks
-			"Key", "To", "Value", "Limit", "By", "Old", "New",
+			"Reverse", "Key", "To", "Value", "Limit", "By", "Old", "New", "Keys",
 			"Filter", // only the history check reads it; it affects no step of the protocol
 		}},
 	} {

@@ -58,7 +58,7 @@ func (t *Txn) HandleNewLeader(rangeID base.RangeID, out *effect.List) {
 // and reports whether it did.
 func (t *Txn) RerouteStatement(out *effect.List) bool {
 	s := &t.statement
-	hasMoved := out.RoutingTable().Locate(s.key()).ID != s.Addr.Range
+	hasMoved := s.locate(out.RoutingTable()).ID != s.Addr.Range
 	if hasMoved {
 		s.startRequest(out)
 	}

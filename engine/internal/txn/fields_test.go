@@ -49,6 +49,7 @@ func encodedFields(t *Txn) []any {
 		&s.op.Lock, &s.op.IfLocked, &s.op.Part, &s.op.Key, &s.op.To, &s.op.Value, &s.op.Limit, &s.op.By,
 		&s.op.Old, &s.op.New, &s.op.SameSnapshot, &s.readTS, &s.locked,
 		&s.rest.Lo, &s.piece.Hi, &s.results, &s.found[0].Key, &s.skipped, &s.done, &s.needsRescan,
+		&s.op.Reverse, &s.tombstones, &r.Tombstones,
 	}
 }
 
@@ -97,6 +98,7 @@ func TestWhenAScanLocksFirst(t *testing.T) {
 		"two-phase locking": func() { x.Locking = true },
 		"an own write":      func() { x.Write("k", base.Value{}) },
 		"several keys":      func() { op.To = "l" },
+		"a batched read":    func() { op.Keys = &[]string{"k"} },
 		"SKIP LOCKED":       func() { op.IfLocked = view.SkipLocked },
 		"wound-wait":        func() { shared.Settings.Deadlock = base.WoundWait },
 		"replicas":          func() { shared.Settings.Replicated = true },

@@ -43,7 +43,7 @@ func (t *Txn) scanReplyFootprint(m *msg.ScanReply) independent.Footprint {
 	switch {
 	case !s.isCurrent(m.Seq):
 		return independent.Footprint{Known: true}
-	case s.op.Limit > 0, t.Locking:
+	case !s.op.readsEachRangeInOrder(), t.Locking:
 		return independent.Footprint{}
 	case s.piece.Hi == s.rest.Hi: // the last piece
 		return independent.Footprint{Known: true, Ends: t.Autocommit}
@@ -51,6 +51,10 @@ func (t *Txn) scanReplyFootprint(m *msg.ScanReply) independent.Footprint {
 	next := independent.Request{Span: base.Span{Lo: s.piece.Hi, Hi: s.rest.Hi}, IsLast: t.Autocommit}
 	return independent.Footprint{Known: true, Requests: []independent.Request{next}}
 }
+
+// readsEachRangeInOrder reports whether a scan goes to all ranges of its span in ascending order,
+// which is the only route that an independent.Request can describe.
+func (o *Op) readsEachRangeInOrder() bool { return o.Limit == 0 && !o.Reverse && o.Keys == nil }
 
 // OpFootprint returns the footprint of starting a data operation, or of COMMIT if op is nil.
 func (t *Txn) OpFootprint(op *Op) (fp independent.Footprint) {
@@ -78,7 +82,7 @@ func (t *Txn) OpFootprint(op *Op) (fp independent.Footprint) {
 	// The footprint is unknown for a locking read, and for one with a wait policy such as NOWAIT.
 	case op.Lock != 0, op.IfLocked != 0:
 		return fp
-	case t.Isolation == base.ReadCommitted, op.Kind == view.OpScan && op.Limit > 0:
+	case t.Isolation == base.ReadCommitted, op.Kind == view.OpScan && !op.readsEachRangeInOrder():
 		return fp
 	case op.Kind == view.OpLock, t.Pessimistic && op.writes():
 		request.Writes, request.ConflictTS = true, t.Start

@@ -12,17 +12,19 @@ import (
 
 // Reply is the result of an operation. It is valid until the next operation.
 type Reply struct {
-	Failure  msg.Reason // zero on success
-	Aborted  bool       // the failure ended the transaction
-	Found    bool
-	Version  base.Version // the value that is returned, or that a read-modify-write has rejected
-	Previous base.Version // the value that a read-modify-write has replaced
-	Pairs    []msg.Pair   // Scan
-
+	Failure   msg.Reason // zero on success
+	Aborted   bool       // the failure ended the transaction
+	Found     bool
 	Committed bool
-	CommitTS  base.TS // 0 if nothing was written
-	Phases    int
-	Votes     []Vote // Commit: each participant's vote, in key order
+	Version   base.Version // the value that is returned, or that a read-modify-write has rejected
+	Previous  base.Version // the value that a read-modify-write has replaced
+	Pairs     []msg.Pair   // Scan
+	// Tombstones has the deleted keys of a batched read, in order. The history needs their versions.
+	Tombstones []msg.Pair
+
+	CommitTS base.TS // 0 if nothing was written
+	Phases   int
+	Votes    []Vote // Commit: each participant's vote, in key order
 }
 
 // Value returns the value of Version, if one was found.

@@ -25,6 +25,10 @@ import (
 // Options.ReadsWithLock it needs no first pass either, because the grant brings the value.
 
 func (s *statement) beginLockingScan(out *effect.List) {
+	if s.op.Keys != nil {
+		s.beginLockingBatch(out)
+		return
+	}
 	if s.txn.mayLockFirst(s.op, &out.Shared) {
 		s.found, s.locksFirst = []msg.Pair{{Key: s.op.Key}}, true
 		s.startRequest(out)
@@ -57,7 +61,7 @@ func (t *Txn) mayLockFirst(op *Op, shared *effect.Shared) bool {
 // grant must come from the only replica.
 func (t *Txn) mayTrustGrant(op *Op, shared *effect.Shared) bool {
 	hasOwnSnapshot := t.Isolation == base.ReadCommitted && !t.Locking
-	if !hasOwnSnapshot || !op.span().IsKey() {
+	if !hasOwnSnapshot || !op.span().IsKey() || op.Keys != nil {
 		return false
 	}
 	isOracleLocal := shared.Oracle.Source == nil && shared.Oracle.Node == 0

@@ -42,10 +42,17 @@ func (o *Op) Facts() base.Facts {
 
 // describeScan returns the span and the limit of a scan as the trace shows them.
 func (o *Op) describeScan() string {
-	if o.Limit > 0 {
-		return "[" + o.Key + ", " + o.To + ") LIMIT " + strconv.Itoa(o.Limit)
+	if keys := o.batchKeys(); len(keys) > 0 {
+		return msg.DescribeBatch(len(keys), keys[0])
 	}
-	return "[" + o.Key + ", " + o.To + ")"
+	text := "[" + o.Key + ", " + o.To + ")"
+	if o.Reverse {
+		text += " REVERSE"
+	}
+	if o.Limit > 0 {
+		text += " LIMIT " + strconv.Itoa(o.Limit)
+	}
+	return text
 }
 
 func (o *Op) describe() *operation.Descriptor { return operation.Of(o.Kind) }
@@ -74,6 +81,9 @@ type scanState struct {
 	piece   base.Span // the part of rest that was last requested from a range
 	done    bool      // the whole span has been read
 	results []msg.Pair
+
+	// tombstones has the deleted keys that a batched read has found so far.
+	tombstones []msg.Pair
 
 	// For a locking scan:
 	found       []msg.Pair // read, but not yet locked
@@ -201,28 +211,16 @@ func (s *statement) startRequest(out *effect.List) {
 // send sends or resends the current request: a lock, a read, or the next piece of a scan.
 func (s *statement) send(out *effect.List) {
 	t := s.txn
-	key := s.key()
-	desc := out.RoutingTable().Locate(key)
+	desc := s.locate(out.RoutingTable())
 	s.Addr = desc.Addr()
-	head := t.Head(s.Addr)
 	switch {
 	case !s.locked:
-		s.sendLock(key, out)
+		s.sendLock(s.key(), out)
 	case s.op.Kind == view.OpScan:
-		s.piece = s.rest.Intersect(desc.Span)
-		remaining := max(0, s.op.Limit-len(s.results))
-		own, deleted := t.writes.keysIn(&s.piece, remaining)
-		m := slab.New(&out.Scans)
-		m.Seq, m.Span, m.ReadTS, m.OwnWrites = t.seq, s.piece, s.readTS, s.noWaitKeys(own)
-		if remaining > 0 {
-			// Each buffered deletion may hide one of the pairs that the range returns.
-			m.Limit = remaining + deleted
-		}
-		m.Header, m.UncertaintyLimit = head, t.uncertainty.limit
-		out.Send(m)
+		s.sendScan(desc, out)
 	default:
 		m := slab.New(&out.Reads)
-		m.Header, m.Seq, m.Key, m.ReadTS = head, t.seq, key, s.readTS
+		m.Header, m.Seq, m.Key, m.ReadTS = t.Head(s.Addr), t.seq, s.op.Key, s.readTS
 		m.UncertaintyLimit = t.uncertainty.limit
 		out.Send(m)
 	}
@@ -245,12 +243,19 @@ func (t *Txn) HandleReadReply(m *msg.ReadReply, out *effect.List) {
 		return
 	}
 	t.uncertainty.hasRead = true
-	if t.Locking {
-		t.keepRead(s.op.Key)
-	} else if t.tracksReads() {
-		t.reads = append(t.reads, base.Read{Point: true, Span: base.Span{Lo: s.op.Key}})
+	if t.Locking || t.Isolation == base.Serializable { // spares the other levels a call
+		t.trackRead(s.op.Key)
 	}
 	s.finishRead(&m.Version, m.Found, out)
+}
+
+// trackRead protects the read of a single key until the transaction ends.
+func (t *Txn) trackRead(key string) {
+	if t.Locking {
+		t.keepRead(key)
+	} else if t.tracksReads() {
+		t.reads = append(t.reads, base.Read{Point: true, Span: base.Span{Lo: key}})
+	}
 }
 
 // tracksReads reports whether reads are recorded for validation at commit (P2.5).

@@ -159,7 +159,7 @@ func (t *Txn) AllWrites() []base.Write { return t.writes.all() }
 
 // BufferedKeys returns the sorted keys of the buffered writes in a span.
 func (t *Txn) BufferedKeys(s base.Span) []string {
-	keys, _ := t.writes.keysIn(&s, -1)
+	keys, _ := t.writes.keysIn(&s, -1, false)
 	return keys
 }
 

@@ -180,7 +180,8 @@ func (s *step) hasRead(key string) bool {
 	}
 	readsKey := q.reads() && q.key == key
 	scansKey := q.scan != nil && q.scan.Range.Contains(key)
-	return readsKey || scansKey
+	isOfKey := func(op engine.HistoryOp) bool { return op.Key == key }
+	return readsKey || scansKey || slices.ContainsFunc(q.batch, isOfKey)
 }
 
 // hasMissed reports whether the step is a scan that did not return key.

@@ -51,6 +51,11 @@ type request struct {
 	result    string            // of an autocommit statement, which is shown when it has committed
 	isDone    bool              // there is such a result
 	scan      *engine.HistoryOp // for a SCAN: its span and its results, if they are recorded
+	// batchSize is the number of keys of a SCAN that is a batched read, and batch has the history's
+	// entries for them.
+	batchSize int
+	batch     []engine.HistoryOp
+	isReverse bool
 	// neverWaits is true if the statement has NOWAIT or SKIP LOCKED.
 	neverWaits bool
 }
@@ -184,6 +189,7 @@ func newRequest(e *engine.TraceView) *request {
 		q.text += " " + lang.Quote(q.value)
 	case q.word == "SCAN":
 		q.text += describeSpan(&e.Payload)
+		q.batchSize, q.isReverse = e.Payload.NumKeys, e.Payload.IsReverse
 	case q.value != "":
 		q.text += " " + lang.Escape(q.value)
 	}
@@ -206,13 +212,18 @@ func formatOperand(operand operation.Operand, op *engine.Op) string {
 func describeSpan(scan *view.Payload) string {
 	from, to := scan.From, scan.To
 	clauses := ""
+	if scan.IsReverse {
+		clauses = " REVERSE"
+	}
 	if scan.Limit > 0 {
-		clauses = " LIMIT " + strconv.Itoa(scan.Limit)
+		clauses += " LIMIT " + strconv.Itoa(scan.Limit)
 	}
 	if scan.LockClause != "" {
 		clauses += " " + scan.LockClause
 	}
 	switch last := len(from) - 1; {
+	case scan.NumKeys > 0:
+		return " batch of " + phrase.Count(scan.NumKeys, "key") + clauses
 	case from == "" && to == "":
 		return clauses
 	case to == "":
@@ -362,18 +373,42 @@ func (t *txn) describeRead(q *request) string {
 	for i := t.nextOp; i < len(t.recorded.Ops); i++ {
 		op := &t.recorded.Ops[i]
 		switch {
+		case op.Kind == engine.HistoryRead && q.batchSize > 0:
+			return t.describeBatch(q, i)
 		case op.Kind == engine.HistoryRead && q.reads() && op.Key == q.key:
 			t.nextOp = i + 1
 			return t.describeVersion(op.Value, op.None, op.From)
 		case op.Kind == engine.HistoryScan && q.word == "SCAN":
 			t.nextOp, q.scan = i+1, op
-			return t.describePairs(op.Found)
+			found := op.Found
+			if q.isReverse {
+				found = slices.Clone(found)
+				slices.Reverse(found)
+			}
+			return t.describePairs(found)
 		case op.Kind == engine.HistoryRead && q.word == "SCAN": // a key of a SKIP LOCKED scan
 		case op.Kind == engine.HistoryRead || op.Kind == engine.HistoryScan:
 			return ""
 		}
 	}
 	return ""
+}
+
+// describeBatch is describeRead for a batched read, whose first key may have the entry at an index.
+func (t *txn) describeBatch(q *request, first int) string {
+	ops := t.recorded.Ops[first:]
+	isOther := func(op engine.HistoryOp) bool { return op.Kind != engine.HistoryRead }
+	if len(ops) < q.batchSize || slices.ContainsFunc(ops[:q.batchSize], isOther) {
+		return "" // ROLLBACK TO has removed some of the entries
+	}
+	t.nextOp, q.batch = first+q.batchSize, ops[:q.batchSize]
+	var found []engine.HistoryItem
+	for _, op := range q.batch {
+		if !op.None {
+			found = append(found, engine.HistoryItem{Key: op.Key, Value: op.Value, Version: op.From})
+		}
+	}
+	return t.describePairs(found)
 }
 
 func (t *txn) describeVersion(value string, isNone bool, v engine.HistoryVersion) string {

@@ -300,14 +300,12 @@ func (b *sceneBuilder) readTimestamps(
 		}
 		request := m.Request.Sent
 		for _, key := range b.focus.Keys {
-			from, to := request.Payload.From, request.Payload.To
-			isInSpan := from <= key && (to == "" || key < to)
 			isScanReply := m.Is(view.MsgPairs)
 			switch {
 			case m.Is(view.MsgValue) && key == request.Key():
 				// The reply to a read has the version's timestamp.
 				readTS[key] = append(readTS[key], m.Sent.Timestamp())
-			case isScanReply && isInSpan && view.RangeOf(b.ranges, key).Range == m.From.Range:
+			case isScanReply && request.Payload.ReadsKey(key) && view.RangeOf(b.ranges, key).Range == m.From.Range:
 				// The trace lacks the versions that a scan has returned.
 				readTS[key] = append(readTS[key], request.Timestamp())
 			}
