@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -63,6 +64,11 @@ type Query struct {
 	From, To string
 	Range    bool
 	Limit    int // 0 means no limit
+	// Reverse asks for the rows of a range in descending order. Limit then counts from its end.
+	Reverse bool
+	// Keys, if not nil, are the only keys of the range to read, in ascending order. They are read at one
+	// snapshot, and otherwise as if each had a Query of its own.
+	Keys []string
 
 	Lock               Lock
 	NoWait, SkipLocked bool
@@ -71,7 +77,29 @@ type Query struct {
 
 // Covers reports whether the query selects key.
 func (q *Query) Covers(key string) bool {
+	if q.Keys != nil {
+		_, isListed := slices.BinarySearch(q.Keys, key)
+		return isListed
+	}
 	return key == q.From || q.Range && key > q.From && (q.To == "" || key < q.To)
+}
+
+// SingleKeys returns the keys that the query names, or nil if it selects a whole range.
+func (q *Query) SingleKeys() []string {
+	if q.Range {
+		return q.Keys
+	}
+	return []string{q.From}
+}
+
+// StopAt shortens the range of a query that has reached its limit to what it has read. last is the
+// key of its last row.
+func (q *Query) StopAt(last string) {
+	if q.Reverse {
+		q.From = last
+	} else {
+		q.To = last + "\x00"
+	}
 }
 
 // Lock is how a read protects its keys from concurrent writers.

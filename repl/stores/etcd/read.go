@@ -1,11 +1,13 @@
 package etcd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/mvccpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc/codes"
@@ -66,42 +68,93 @@ func (d *db) span(q driver.Query) span {
 // a gRPC message.
 const firstPageSize, maxPageSize, pageBytes = 250, 1000, 4 << 20
 
-// walk calls visit for each version in key order until it returns false. It reads at revision at,
-// or the latest if at is 0, and returns the revision used.
+// walk calls visit for each version until it returns false. They come in key order, but descending
+// for a reverse query with a limit. It reads at revision at, or the latest if at is 0, and returns
+// the revision used.
 func (d *db) walk(ctx context.Context, q driver.Query, at int64,
 	visit func(version) bool) (int64, error) {
-	s, page := d.span(q), int64(firstPageSize)
+	if q.Keys != nil {
+		return d.walkKeys(ctx, q.Keys, at, visit)
+	}
+	s, page, order := d.span(q), int64(firstPageSize), clientv3.SortNone
 	if q.Limit > 0 {
 		page = min(page, int64(q.Limit))
 	}
-	for {
+	// etcd reads the whole span to sort it, once for each page. Without a limit that gains nothing.
+	if q.Reverse && q.Limit > 0 {
+		order = clientv3.SortDescend
+	}
+	for s.from < s.to {
 		resp, err := d.doWithRetry(ctx, clientv3.OpGet(s.from, clientv3.WithRange(s.to),
-			clientv3.WithRev(at), clientv3.WithLimit(page)))
-		switch {
-		// see learning/api_guarantees in etcd's documentation
-		case errors.Is(err, rpctypes.ErrCompacted):
-			return 0, driver.Errorf(engine.ErrLimit,
-				"etcd has compacted revision %d, which this transaction reads at. Begin a new one.", at)
-		case errors.Is(err, rpctypes.ErrFutureRev):
-			return 0, driver.Errorf(engine.ErrLimit, "etcd has not reached revision %d yet.", at)
-		case err != nil:
-			return 0, d.translate(err)
-		case at == 0:
-			at = resp.Get().Header.Revision
+			clientv3.WithRev(at), clientv3.WithLimit(page), clientv3.WithSort(clientv3.SortByKey, order)))
+		if err != nil {
+			return 0, d.readError(err, at)
 		}
+		at = cmp.Or(at, resp.Get().Header.Revision)
 		size := int64(1)
 		for _, kv := range resp.Get().Kvs {
 			size += int64(len(kv.Key) + len(kv.Value))
-			if !visit(version{string(kv.Key[len(d.key("")):]), decode(kv.Value), kv.ModRevision}) {
+			if !visit(d.versionOf(kv)) {
 				return at, nil
 			}
-			s.from = string(kv.Key) + "\x00"
+			if order == clientv3.SortDescend {
+				s.to = string(kv.Key)
+			} else {
+				s.from = string(kv.Key) + "\x00"
+			}
 		}
 		if !resp.Get().More {
-			return at, nil
+			break
 		}
 		page = min(4*page, maxPageSize, 1+page*pageBytes/size)
 	}
+	return at, nil
+}
+
+// maxTxnOps is the default of etcd's --max-txn-ops.
+const maxTxnOps = 128
+
+// walkKeys is walk for single keys, of which each request reads many.
+func (d *db) walkKeys(ctx context.Context, keys []string, at int64,
+	visit func(version) bool) (int64, error) {
+	for page := maxTxnOps; len(keys) > 0; {
+		gets := make([]clientv3.Op, min(page, len(keys)))
+		for i := range gets {
+			gets[i] = clientv3.OpGet(d.key(keys[i]), clientv3.WithRev(at))
+		}
+		resp, err := d.doWithRetry(ctx, clientv3.OpTxn(nil, gets, nil))
+		if errors.Is(err, rpctypes.ErrTooManyOps) && len(gets) > 1 { // the server has a lower limit
+			page = len(gets) / 2
+			continue
+		}
+		if err != nil {
+			return 0, d.readError(err, at)
+		}
+		at, keys = cmp.Or(at, resp.Txn().Header.Revision), keys[len(gets):]
+		for _, r := range resp.Txn().Responses {
+			if kvs := r.GetResponseRange().GetKvs(); len(kvs) > 0 && !visit(d.versionOf(kvs[0])) {
+				return at, nil
+			}
+		}
+	}
+	return at, nil
+}
+
+func (d *db) versionOf(kv *mvccpb.KeyValue) version {
+	return version{string(kv.Key[len(d.key("")):]), decode(kv.Value), kv.ModRevision}
+}
+
+// readError converts the error of a read at a revision (see learning/api_guarantees in etcd's
+// documentation).
+func (d *db) readError(err error, at int64) error {
+	switch {
+	case errors.Is(err, rpctypes.ErrCompacted):
+		return driver.Errorf(engine.ErrLimit,
+			"etcd has compacted revision %d, which this transaction reads at. Begin a new one.", at)
+	case errors.Is(err, rpctypes.ErrFutureRev):
+		return driver.Errorf(engine.ErrLimit, "etcd has not reached revision %d yet.", at)
+	}
+	return d.translate(err)
 }
 
 const retryDelay = 25 * time.Millisecond

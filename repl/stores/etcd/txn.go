@@ -96,14 +96,30 @@ func (t *txn) Read(ctx context.Context, q driver.Query) ([]driver.Row, driver.Sn
 		}
 		slices.SortFunc(rows, func(a, b driver.Row) int { return cmp.Compare(a.Key, b.Key) })
 	}
+	if q.Reverse {
+		slices.Reverse(rows)
+	}
 	if q.Limit > 0 && len(rows) >= q.Limit {
 		// The read set extends only to the last key returned.
-		rows, q.To = rows[:q.Limit], rows[q.Limit-1].Key+"\x00"
+		rows = rows[:q.Limit]
+		q.StopAt(rows[q.Limit-1].Key)
 	}
 	if t.Isolation == engine.Serializable {
-		t.reads[t.db.span(q)] = true
+		t.trackRead(q)
 	}
 	return rows, revision(at), nil
+}
+
+// trackRead adds what a query has read to the read set.
+func (t *txn) trackRead(q driver.Query) {
+	if q.Keys == nil {
+		t.reads[t.db.span(q)] = true
+	}
+	for _, key := range q.Keys {
+		if _, buffered := t.writes[key]; !buffered {
+			t.reads[t.db.span(driver.Query{From: key})] = true
+		}
+	}
 }
 
 func (w write) appendTo(rows []driver.Row, key string) []driver.Row {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -16,18 +17,22 @@ import (
 )
 
 func (t *txn) Read(ctx context.Context, q driver.Query) ([]driver.Row, driver.Snapshot, error) {
-	if !q.Range && !isText(q.From) {
+	keys := q.SingleKeys()
+	if slices.ContainsFunc(keys, func(key string) bool { return !isText(key) }) {
 		return nil, nil, notText("key")
 	}
 	var rows []driver.Row
 	var at snapshot
 	read := func() (err error) {
-		if rows, at, err = t.query(ctx, q); err != nil || q.Range || q.Lock == driver.None {
+		if rows, at, err = t.query(ctx, q); err != nil || q.Lock == driver.None {
 			return err
 		}
-		for locked := false; err == nil && len(rows) == 0 && !locked; {
-			if locked, err = t.lockAbsentKey(ctx, q.From); err == nil {
-				rows, at, err = t.query(ctx, q)
+		for _, key := range keys {
+			hasKey := func(r driver.Row) bool { return r.Key == key }
+			for locked := false; err == nil && !locked && !slices.ContainsFunc(rows, hasKey); {
+				if locked, err = t.lockAbsentKey(ctx, key); err == nil {
+					rows, at, err = t.query(ctx, q)
+				}
 			}
 		}
 		return err
@@ -36,7 +41,7 @@ func (t *txn) Read(ctx context.Context, q driver.Query) ([]driver.Row, driver.Sn
 		err := read()
 		return rows, at, t.db.translate(err)
 	}
-	if !q.Range && (q.NoWait || q.SkipLocked) {
+	if keys != nil && (q.NoWait || q.SkipLocked) {
 		q.LockTimeout = time.Millisecond // INSERT has no NOWAIT
 	}
 	err := t.withLockTimeout(ctx, q.LockTimeout, q.NoWait, read)
@@ -65,7 +70,7 @@ func (t *txn) query(ctx context.Context, q driver.Query) ([]driver.Row, snapshot
 	}
 	rows, _ := t.conn.Query(ctx, `SELECT at::text, key, coalesce(value, ''), coalesce(txn, '')
 		FROM txid_current_snapshot() at LEFT JOIN (SELECT * FROM `+t.db.kv+" WHERE "+where+
-		") found ON true ORDER BY key", args...)
+		") found ON true"+orderOf(q), args...)
 	var found []driver.Row
 	var at, value, writer string
 	var key *string
@@ -82,8 +87,18 @@ func (t *txn) query(ctx context.Context, q driver.Query) ([]driver.Row, snapshot
 	return found, snapshot(at), err
 }
 
+func orderOf(q driver.Query) string {
+	if q.Reverse {
+		return " ORDER BY key DESC"
+	}
+	return " ORDER BY key"
+}
+
 // rangeCondition returns the WHERE condition of a range query.
 func rangeCondition(q driver.Query) (where string, args []any) {
+	if q.Keys != nil {
+		return "key = ANY($1)" + orderOf(q), []any{q.Keys}
+	}
 	from, exists := textAtLeast(q.From)
 	if !exists {
 		return "false", nil
@@ -92,7 +107,7 @@ func rangeCondition(q driver.Query) (where string, args []any) {
 	if to, _ := textAtLeast(q.To); to != "" {
 		where, args = where+" AND key < $2", append(args, to)
 	}
-	where += " ORDER BY key"
+	where += orderOf(q)
 	if q.Limit > 0 {
 		where += fmt.Sprintf(" LIMIT %d", q.Limit)
 	}

@@ -56,6 +56,7 @@ func (tk *ticket) query() driver.Query {
 	op := &tk.op
 	q := driver.Query{
 		From: op.Key, To: op.To, Range: op.Kind == engine.OpScan, Limit: op.Limit,
+		Reverse: op.Reverse, Keys: op.BatchKeys(),
 		NoWait: op.IfLocked == engine.NoWait, SkipLocked: op.IfLocked == engine.SkipLocked,
 		LockTimeout: tk.lockTimeout,
 	}
@@ -92,7 +93,11 @@ func (t *txn) read(ctx context.Context, tk *ticket, r *engine.Result) (driver.Sn
 		}
 	}
 	if q.Limit > 0 && len(rows) == q.Limit {
-		q.To = rows[len(rows)-1].Key + "\x00"
+		q.StopAt(rows[len(rows)-1].Key)
+	}
+	if q.Keys != nil {
+		t.recordBatch(q.Keys, rows, at)
+		return at, nil
 	}
 	if parts == nil {
 		t.record(step{Query: q, rows: rows, at: at, rowsOnly: q.SkipLocked})
@@ -103,6 +108,18 @@ func (t *txn) read(ctx context.Context, tk *ticket, r *engine.Result) (driver.Sn
 		t.record(step{Query: part, rows: slices.DeleteFunc(slices.Clone(rows), outside), at: at})
 	}
 	return at, nil
+}
+
+// recordBatch records a batched read as the reads of its single keys.
+func (t *txn) recordBatch(keys []string, rows []driver.Row, at driver.Snapshot) {
+	for _, key := range keys {
+		n := 0
+		if len(rows) > 0 && rows[0].Key == key {
+			n = 1
+		}
+		t.record(step{Query: driver.Query{From: key}, rows: rows[:n:n], at: at})
+		rows = rows[n:]
+	}
 }
 
 // Narrow records only the given parts of the next scan in the history, and not the other rows that
