@@ -253,7 +253,7 @@ func inspectDir(path string, fs vfs.System) (DirView, error) {
 		Format: dir.Format, Replicas: dir.Shape.Replicas, LastTS: uint64(dir.Stored.LastTS),
 	}
 	for _, r := range dir.Stored.Ranges {
-		v.Ranges = append(v.Ranges, inspect.Range(&r.Descriptor))
+		v.Ranges = append(v.Ranges, inspect.Range("", &r.Descriptor))
 	}
 	for _, r := range dir.Verify(dir.Nodes()) {
 		if errors.Is(r.Damage, ErrUnsupported) { // a newer version wrote the log
@@ -266,11 +266,11 @@ func inspectDir(path string, fs vfs.System) (DirView, error) {
 
 func logView(id base.NodeID, r datadir.Report) LogView {
 	v := LogView{
-		Node: id.String(), File: r.LogPath, Bytes: r.LogBytes, Damage: r.Damage,
+		Node: id.Name(""), File: r.LogPath, Bytes: r.LogBytes, Damage: r.Damage,
 		CheckpointLSN: uint64(r.CheckpointLSN), CheckpointBytes: r.CheckpointBytes,
 	}
 	for _, e := range r.Entries {
-		v.Records, v.Offsets = append(v.Records, inspect.Record(id, e)), append(v.Offsets, e.Offset)
+		v.Records, v.Offsets = append(v.Records, inspect.Record(id, e, "")), append(v.Offsets, e.Offset)
 	}
 	if t := r.Torn; t != nil {
 		v.TornTail = fmt.Sprintf("%s has a torn tail of %d bytes at offset %d, "+

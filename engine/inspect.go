@@ -162,7 +162,7 @@ func (t Tooling) UnavailableNodes() (names []string) {
 	defer lock(t.cluster).Unlock()
 	for _, n := range worldOf(t.cluster).Members() {
 		if scheduler.IsDown(n) {
-			names = append(names, n.ID.String())
+			names = append(names, n.Name())
 		}
 	}
 	return names
@@ -267,13 +267,13 @@ func (c *Cluster) Network() (groups [][]string, links []LinkView) {
 	for _, ids := range worldOf(c).Sim.Partitions() {
 		var names []string
 		for _, id := range ids {
-			names = append(names, id.String())
+			names = append(names, worldOf(c).Name(id))
 		}
 		groups = append(groups, names)
 	}
 	for _, l := range worldOf(c).Sim.LinkFaults() {
 		links = append(links, LinkView{
-			From: l.From.String(), To: l.To.String(), Drop: l.Drop, Dup: l.Dup,
+			From: worldOf(c).Name(l.From), To: worldOf(c).Name(l.To), Drop: l.Drop, Dup: l.Dup,
 			Delay: time.Duration(l.Delay),
 		})
 	}

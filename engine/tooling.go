@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/participant"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/tooling"
 )
 
@@ -15,6 +16,9 @@ type Tooling struct{ cluster *Cluster }
 
 // Tooling returns the operations that are outside the supported API.
 func (c *Cluster) Tooling() Tooling { return Tooling{c} }
+
+// Names returns the table of the names of the nodes, which never changes.
+func (t Tooling) Names() nodename.Table { return worldOf(t.cluster).Shared.Names }
 
 // TraceEventNames returns the names of the trace's events, except for crash points and the given
 // kinds.

@@ -52,7 +52,7 @@ func (c *Cluster) BeginContext(ctx context.Context, o TxnOptions) (*Txn, error) 
 func (t *Txn) ID() uint64 { return uint64(txnOf(t).ID()) }
 
 // Node returns the name of the transaction's coordinator.
-func (t *Txn) Node() string { return txnOf(t).Node().String() }
+func (t *Txn) Node() string { return txnOf(t).NodeName() }
 
 // StartTS returns the timestamp allocated at Begin. After PlaceOracle it is 0 until the first data
 // operation has ended.

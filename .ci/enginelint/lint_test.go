@@ -52,7 +52,8 @@ const (
 // import them too.
 var shared = []string{
 	"engine/blobs", "engine/crashpoint", "engine/cycles", "engine/operation", "engine/tooling", "engine/view",
-	protocolPkg, "engine/protocol/keyspan", "engine/protocol/repair", "engine/protocol/timestamp",
+	protocolPkg, "engine/protocol/keyspan", "engine/protocol/nodename", "engine/protocol/repair",
+	"engine/protocol/timestamp",
 	"util/osfile/asyncsync", "util/osfile/signals", "util/text/excerpt",
 }
 

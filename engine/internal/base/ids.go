@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"conclave/engine/protocol"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/protocol/timestamp"
 )
 
@@ -14,21 +15,21 @@ type NodeID uint32
 // MaxNodes is the highest node ID.
 const MaxNodes = 99
 
-// String returns the name that is shown to users.
-func (n NodeID) String() string {
-	if int(n) < len(nodeNames) {
-		return nodeNames[n]
-	}
-	return "n" + strconv.FormatUint(uint64(n), 10)
-}
+// Name returns the name that is shown to users.
+func (n NodeID) Name(names nodename.Table) string { return names.Name(int(n)) }
 
-// nodeNames caches the names of all possible nodes, because every COMMIT reply contains some.
-var nodeNames = func() (names [MaxNodes + 1]string) {
-	for i := range names {
-		names[i] = "n" + strconv.Itoa(i)
+// String returns the default name, such as n2. It is for tests and for data folders, whose nodes
+// have no other names. A lint forbids it elsewhere.
+func (n NodeID) String() string { return n.Name("") }
+
+// NodeNames returns the names of nodes.
+func NodeNames(names nodename.Table, ids []NodeID) []string {
+	list := make([]string, len(ids))
+	for i, id := range ids {
+		list[i] = id.Name(names)
 	}
-	return names
-}()
+	return list
+}
 
 // RangeID identifies a range. IDs are never reused.
 type RangeID uint32

@@ -69,7 +69,7 @@ func (t *Txn) prepare(tk *Ticket) {
 		tk.End(err)
 	} else if p, _ := c.findPrepared(name); p != nil {
 		tk.End(view.Errorf(view.ErrTxnOpen, "%v on %v is already prepared as %s. %v is still "+
-			"open: PREPARE it under another name.", p.id, p.node, name, t.id))
+			"open: PREPARE it under another name.", p.id, c.sched.World.Name(p.node), name, t.id))
 	} else {
 		c.prepared.add(&preparedEntry{name: name, id: t.id, node: t.node})
 		t.coord.Prepare(name)
@@ -96,13 +96,13 @@ func (c *Clients) decide(tk *Ticket) {
 			"no transaction is prepared as %s. PREPARED lists them.", name)
 	case coord == nil:
 		e := view.Errorf(view.ErrUnavailable,
-			"coordinator %v of %s is down. Nothing has changed.", p.node, name)
+			"coordinator %v of %s is down. Nothing has changed.", c.sched.World.Name(p.node), name)
 		w := c.sched.World
-		need := repair.Need{Nodes: diagnose.Names(p.node)}
+		need := repair.Need{Nodes: w.Names(p.node)}
 		err = diagnose.Explain(w, node.ExplainOutage(w, e), repair.Down, need)
 	case !coord.Decidable():
 		err = view.Errorf(view.ErrUnavailable, "coordinator %v of %s is still recovering. Nothing has "+
-			"changed: RUN and retry.", p.node, name)
+			"changed: RUN and retry.", c.sched.World.Name(p.node), name)
 	}
 	if err != nil {
 		tk.End(err)
@@ -143,7 +143,7 @@ func (c *Clients) Prepared() (list []view.Prepared) {
 		for _, t := range n.Coordinators() {
 			if t.AwaitsClient() {
 				list = append(list, view.Prepared{
-					Name: t.Name(), Txn: uint64(t.ID), Coordinator: n.ID.String(),
+					Name: t.Name(), Txn: uint64(t.ID), Coordinator: n.Name(),
 				})
 			}
 		}
@@ -162,5 +162,5 @@ func (c *Clients) PreparedByID(id uint64) (v view.Prepared, ok bool) {
 	coordNode := c.sched.World.Nodes[p.node]
 	t := coordNode.Coordinator(p.id)
 	ok = t != nil && t.AwaitsClient() || mayRecover(coordNode) && p.acknowledged
-	return view.Prepared{Name: p.name, Txn: id, Coordinator: p.node.String()}, ok
+	return view.Prepared{Name: p.name, Txn: id, Coordinator: c.sched.World.Name(p.node)}, ok
 }

@@ -157,7 +157,7 @@ func (t *Txn) fillResult(r *view.Result, tk *Ticket, reply *txn.Reply) {
 	}
 	if tk.op.Kind.Commits() || tk.auto != nil {
 		r.Commit = view.Commit{CommitTS: uint64(reply.CommitTS), Phases: reply.Phases}
-		r.Commit.Participants = c.participants.ForVotes(reply.Votes, c.sched.World.Shared.Directory)
+		r.Commit.Participants = c.participants.ForVotes(reply.Votes, c.sched.World)
 	}
 	switch {
 	case reply.Failure.Code == msg.None:

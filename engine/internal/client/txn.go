@@ -95,7 +95,8 @@ func (c *Clients) Begin(o *Options) (*Txn, error) {
 
 // IsDown reports whether the named node is down or recovering.
 func (c *Clients) IsDown(name string) bool {
-	isNamedAndDown := func(n *node.Node) bool { return n.State != node.Up && n.ID.String() == name }
+	id := c.sched.World.NodeID(name)
+	isNamedAndDown := func(n *node.Node) bool { return n.State != node.Up && n.ID == id }
 	return slices.ContainsFunc(c.sched.World.Members(), isNamedAndDown)
 }
 
@@ -165,7 +166,8 @@ func (c *Clients) checkAsOf(ts base.TS, coordinator base.NodeID) error {
 	case oracle.Source == nil:
 		return clienterr.Limitf("AS OF %d is in the future: the latest timestamp is %d.", ts, now)
 	default:
-		return clienterr.Limitf("AS OF %v is in the future: the clock of %v reads %s.", ts, coordinator,
+		return clienterr.Limitf("AS OF %v is in the future: the clock of %v reads %s.", ts,
+			c.sched.World.Name(coordinator),
 			timestamp.Millis(timestamp.Reading(uint64(now))))
 	}
 }
@@ -201,6 +203,9 @@ func (t *Txn) ID() base.TxnID { return t.id }
 
 // Node returns the transaction's coordinator.
 func (t *Txn) Node() base.NodeID { return t.node }
+
+// NodeName returns the name of the coordinator.
+func (t *Txn) NodeName() string { return t.clients.sched.World.Name(t.node) }
 
 // Start returns the timestamp allocated at BEGIN.
 func (t *Txn) Start() base.TS { return t.start }

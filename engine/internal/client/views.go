@@ -29,7 +29,7 @@ func (c *Clients) TxnViews() []view.Txn {
 	}
 	for _, n := range c.sched.World.Nodes[1:] {
 		for _, t := range n.Coordinators() {
-			v := view.Txn{State: view.TxnCommitting, Coordinator: n.ID.String(), StartTS: uint64(t.Start)}
+			v := view.Txn{State: view.TxnCommitting, Coordinator: n.Name(), StartTS: uint64(t.Start)}
 			if owner, ok := t.Owner.(*Txn); ok {
 				v = owner.txnView()
 			}
@@ -45,7 +45,8 @@ func (c *Clients) TxnViews() []view.Txn {
 		for _, r := range n.Participants() {
 			for _, d := range r.InDoubt() {
 				add(d.Txn, view.Txn{
-					State: view.TxnInDoubt, Coordinator: d.Coordinator.String(), StartTS: uint64(d.Start),
+					State: view.TxnInDoubt, Coordinator: c.sched.World.Name(d.Coordinator),
+					StartTS: uint64(d.Start),
 				})
 			}
 		}
@@ -56,9 +57,11 @@ func (c *Clients) TxnViews() []view.Txn {
 			for _, w := range r.QueuedRequests() {
 				switch w.Kind {
 				case view.MsgOnePhase:
-					add(w.Txn, view.Txn{State: view.TxnCommitting, Coordinator: w.Coordinator.String()})
+					add(w.Txn, view.Txn{
+						State: view.TxnCommitting, Coordinator: c.sched.World.Name(w.Coordinator),
+					})
 				case view.MsgPrepare:
-					add(w.Txn, view.Txn{State: view.TxnFailed, Coordinator: w.Coordinator.String()})
+					add(w.Txn, view.Txn{State: view.TxnFailed, Coordinator: c.sched.World.Name(w.Coordinator)})
 				}
 			}
 		}
@@ -71,7 +74,7 @@ func (t *Txn) txnView() view.Txn {
 	v := view.Txn{
 		Txn: uint64(t.id), State: view.TxnActive, Isolation: t.options.Isolation.String(),
 		Mode:        txn.Mode(t.options.Pessimistic, t.options.Locking),
-		Coordinator: t.node.String(), StartTS: uint64(t.start),
+		Coordinator: t.NodeName(), StartTS: uint64(t.start),
 		ReadOnly: t.options.ReadOnly,
 	}
 	if t.options.Priority != base.PriorityNormal {

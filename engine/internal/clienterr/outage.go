@@ -36,7 +36,8 @@ func (b Builder) Diagnose(e *view.Error, stated repair.Kind, op *view.Op, reply 
 	}
 	d.Need = b.needOf(op, reply)
 	d.Plan = diagnose.Plan(b.World, d.Need)
-	isOnlyAtOracle := len(d.Plan) == 1 && d.Plan[0] == repair.Obstacle{Kind: repair.Down, Node: e.Node}
+	isOnlyAtOracle := len(d.Plan) == 1 && d.Plan[0].Kind == repair.Down &&
+		d.Plan[0].Node == e.Node && d.Plan[0].Bypass == ""
 	if reply.Failure.Code == msg.NoTimestamp && isOnlyAtOracle {
 		d.Stated = repair.Down
 		d.Alternative = "PLACE ORACLE on another node"
@@ -48,7 +49,7 @@ func (b Builder) Diagnose(e *view.Error, stated repair.Kind, op *view.Op, reply 
 // statement.
 func (b Builder) needOf(op *view.Op, reply *txn.Reply) repair.Need {
 	reason := reply.Failure
-	need := repair.Need{Coordinator: b.Node.String(), IsTxn: true}
+	need := repair.Need{Coordinator: b.World.Name(b.Node), IsTxn: true}
 	need.Writes = operation.Of(op.Kind).Writes()
 	// The request of an unreplicated statement takes one round trip, so a merely slow link explains
 	// nothing.
@@ -62,9 +63,9 @@ func (b Builder) needOf(op *view.Op, reply *txn.Reply) repair.Need {
 	switch {
 	case need.Ranges != nil:
 	case reason.Code == msg.NoTimestamp:
-		need.Ranges = diagnose.Names(b.World.Shared.Directory.Locate(op.Key).ID)
+		need.Ranges = diagnose.RangeNames(b.World.Shared.Directory.Locate(op.Key).ID)
 	default:
-		need.Ranges = diagnose.Names(cmp.Or(reason.Range, b.State.StatementRange()))
+		need.Ranges = diagnose.RangeNames(cmp.Or(reason.Range, b.State.StatementRange()))
 		if op.Kind == view.OpScan && op.Limit == 0 {
 			need.Ranges = append(need.Ranges, b.rangesOfScan(op)...)
 		}
@@ -72,7 +73,7 @@ func (b Builder) needOf(op *view.Op, reply *txn.Reply) repair.Need {
 	// Without an anchor range, the coordinator logs the decision itself.
 	hasAnchor := b.World.Shared.Settings.Replicated || b.State.Protocol == protocol.Percolator
 	if reply.Phases > 1 && !hasAnchor {
-		need.Nodes = diagnose.Names(b.Node)
+		need.Nodes = b.World.Names(b.Node)
 	}
 	return need
 }
@@ -115,13 +116,13 @@ func (b Builder) describeObstacles(w view.Wait) string {
 	text := ""
 	stated := repair.None
 	if coordinator.State != node.Up {
-		text = fmt.Sprintf(", and its coordinator %v is down", coordinator.ID)
+		text = fmt.Sprintf(", and its coordinator %v is down", coordinator.Name())
 		stated = repair.Down
 	} else if b.World.Sim.Partitioned(keyNode, coordinator.ID) {
-		text = fmt.Sprintf(", and its coordinator %v is unreachable", coordinator.ID)
+		text = fmt.Sprintf(", and its coordinator %v is unreachable", coordinator.Name())
 		stated = repair.Partitioned
 	}
-	plan := diagnose.Plan(b.World, repair.Need{Nodes: diagnose.Names(keyNode, coordinator.ID)})
+	plan := diagnose.Plan(b.World, repair.Need{Nodes: b.World.Names(keyNode, coordinator.ID)})
 	if w.Reason == view.WaitInDoubt {
 		plan = diagnose.PlanForDoubt(b.World, w.Key, base.TxnID(w.Txn))
 	} else if stated == repair.None {

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"conclave/engine/internal/base"
-	"conclave/engine/internal/ranges"
+	"conclave/engine/internal/node"
 	"conclave/engine/internal/txn"
 	"conclave/engine/view"
 )
@@ -26,15 +26,16 @@ type ParticipantCache struct {
 const maxCachedRanges = 4
 
 // ForVotes returns the participant list for votes. The list may be shared and must not be modified.
-func (p *ParticipantCache) ForVotes(votes []txn.Vote, d *ranges.Directory) []view.Participant {
+func (p *ParticipantCache) ForVotes(votes []txn.Vote, w *node.World) []view.Participant {
+	d := w.Shared.Directory
 	if len(votes) == 0 || len(votes) > maxCachedRanges {
-		return buildParticipants(votes, d)
+		return buildParticipants(votes, w)
 	}
 	var ids [maxCachedRanges]base.RangeID
 	hash := uint(0)
 	for i := range votes {
 		if votes[i].Value != txn.VoteYes || votes[i].ReadOnly {
-			return buildParticipants(votes, d)
+			return buildParticipants(votes, w)
 		}
 		ids[i] = votes[i].Range
 		hash = 7*hash + uint(votes[i].Range)
@@ -47,19 +48,20 @@ func (p *ParticipantCache) ForVotes(votes []txn.Vote, d *ranges.Directory) []vie
 	cached := &p.lists[hash%uint(len(p.lists))]
 	if cached.ranges != ids {
 		cached.ranges = ids
-		cached.list = buildParticipants(votes, d)
+		cached.list = buildParticipants(votes, w)
 	}
 	return cached.list
 }
 
-func buildParticipants(votes []txn.Vote, d *ranges.Directory) []view.Participant {
+func buildParticipants(votes []txn.Vote, w *node.World) []view.Participant {
+	d, names := w.Shared.Directory, w.Shared.Names
 	if len(votes) == 0 {
 		return nil
 	}
 	list := make([]view.Participant, len(votes))
 	for i, v := range votes {
 		list[i] = view.Participant{
-			Node: d.NodeOf(v.Range).String(), Vote: v.Value.String(), Replica: d.Name(v.Range),
+			Node: d.NodeOf(v.Range).Name(names), Vote: v.Value.String(), Replica: d.Name(v.Range),
 			Range: v.Range.String(), ReadOnly: v.ReadOnly,
 		}
 	}

@@ -20,10 +20,11 @@ func (b Builder) setRangeTimeout(e *view.Error, reason msg.Reason) repair.Kind {
 	quorum := b.World.Quorum(reason.Range)
 	switch {
 	case b.World.MissingVoters(reason.Range) != nil || quorum == nil:
-		b.setMessage(e, "%s: its replicas on %s have no quorum.", text, base.JoinNames(voters...))
+		b.setMessage(e, "%s: its replicas on %s have no quorum.", text, b.World.JoinNames(voters...))
 		return repair.Down
 	case b.World.Sim.Partitioned(b.Node, quorum[0]):
-		b.setMessage(e, "%s: %v is partitioned from a quorum of its replicas.", text, b.Node)
+		b.setMessage(e, "%s: %v is partitioned from a quorum of its replicas.", text,
+			b.World.Name(b.Node))
 		return repair.Partitioned
 	}
 	b.setMessage(e, "%s.", text)

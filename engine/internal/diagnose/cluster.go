@@ -25,8 +25,8 @@ func Plan(w *node.World, need repair.Need) repair.Plan {
 	return withElections(w, need, repair.PlanFor(cluster{w}, need))
 }
 
-// Names returns the names of nodes or of ranges.
-func Names[ID interface{ String() string }](ids ...ID) []string {
+// RangeNames returns the names of ranges.
+func RangeNames(ids ...base.RangeID) []string {
 	names := make([]string, len(ids))
 	for i, id := range ids {
 		names[i] = id.String()
@@ -34,23 +34,24 @@ func Names[ID interface{ String() string }](ids ...ID) []string {
 	return names
 }
 
-// numberOf returns the number in a name such as n2 or r7, or 0 for "".
-func numberOf(name string) int {
+// rangeID returns the ID in a name such as r7, or 0 for "".
+func rangeID(name string) base.RangeID {
 	if name == "" {
 		return 0
 	}
 	number, _ := strconv.Atoi(name[1:])
-	return number
+	return base.RangeID(number)
 }
 
 func (c cluster) Node(name string) repair.Node {
-	n := c.world.Nodes[numberOf(name)]
+	n := c.world.Nodes[c.world.NodeID(name)]
 	// WHY does not know the coordinator of a transaction whose beginning the trace has lost.
 	if n == nil {
 		return repair.Node{}
 	}
 	lsn, isCorrupt := n.Corruption()
 	return repair.Node{
+		Number:         int(n.ID),
 		IsDown:         n.State == node.Down,
 		IsRemoved:      n.Membership == node.Removed,
 		IsCorrupt:      isCorrupt,
@@ -63,21 +64,21 @@ func (c cluster) Node(name string) repair.Node {
 
 func (c cluster) Range(name string) (r repair.Range) {
 	w := c.world
-	id := base.RangeID(numberOf(name))
+	id := rangeID(name)
 	home := w.Shared.Directory.NodeOf(id)
 	if home == 0 {
 		return r
 	}
 	if leader := w.Leader(id); leader != 0 {
-		r.Leader = leader.String()
+		r.Leader = w.Name(leader)
 	}
 	if w.Group(id) == nil {
-		r.Voters = Names(home)
+		r.Voters = w.Names(home)
 	} else {
-		r.Voters = Names(w.Voters(id)...)
+		r.Voters = w.Names(w.Voters(id)...)
 	}
 	if HasLostRange(w, id) {
-		r.LostBy = home.String()
+		r.LostBy = w.Name(home)
 	}
 	return r
 }
@@ -117,7 +118,7 @@ func (c cluster) Link(a, b string) repair.Obstacle {
 	if !network.HasNetworkFaults() || a == "" || b == "" {
 		return repair.Obstacle{}
 	}
-	from, to := base.NodeID(numberOf(a)), base.NodeID(numberOf(b))
+	from, to := c.world.NodeID(a), c.world.NodeID(b)
 	switch {
 	case network.Partitioned(from, to):
 		return repair.Obstacle{Kind: repair.Partitioned, Node: a, Peer: b}
@@ -154,7 +155,7 @@ func (c cluster) kindOfDelay(there, back base.Time) repair.Kind {
 func (c cluster) ActiveNodes() (names []string) {
 	for _, n := range c.world.Members() {
 		if n.Membership == node.Active {
-			names = append(names, n.ID.String())
+			names = append(names, n.Name())
 		}
 	}
 	return names

@@ -34,7 +34,7 @@ func withElections(w *node.World, need repair.Need, plan repair.Plan) repair.Pla
 		return plan
 	}
 	for _, name := range need.Ranges {
-		id := base.RangeID(numberOf(name))
+		id := rangeID(name)
 		if w.Group(id) == nil {
 			continue
 		}
@@ -58,7 +58,7 @@ func withElections(w *node.World, need repair.Need, plan repair.Plan) repair.Pla
 func afterRepair(w *node.World, id base.RangeID, plan repair.Plan) repair.Plan {
 	settings := w.Shared.Settings
 	staysDown := func(n base.NodeID) bool {
-		return w.Nodes[n].State != node.Up && !slices.Contains(plan.Nodes(repair.Down), n.String())
+		return w.Nodes[n].State != node.Up && !slices.Contains(plan.Nodes(repair.Down), w.Name(n))
 	}
 	voters := slices.DeleteFunc(slices.Clone(w.Voters(id)), staysDown)
 	link, delay := slowestLink(w, voters)
@@ -104,7 +104,7 @@ func fastClocks(w *node.World, nodes []base.NodeID, roundTrip base.Time) (plan r
 	for _, n := range nodes {
 		timeout := clocks.Duration(n, w.Shared.Settings.ElectionTimeout)
 		if clocks.Rate(n) > clock.NormalRate && timeout < roundTrip {
-			plan = append(plan, repair.Obstacle{Kind: repair.FastClock, Node: n.String()})
+			plan = append(plan, repair.Obstacle{Kind: repair.FastClock, Node: w.Name(n), NodeNumber: int(n)})
 		}
 	}
 	return plan
@@ -117,7 +117,7 @@ func slowestLink(w *node.World, nodes []base.NodeID) (link repair.Obstacle, dela
 		for _, to := range nodes {
 			there, back := w.Sim.DelayOf(from, to), w.Sim.DelayOf(to, from)
 			if there >= back && there+back > delay {
-				link = repair.Obstacle{Kind: repair.Slow, Node: from.String(), Peer: to.String()}
+				link = repair.Obstacle{Kind: repair.Slow, Node: w.Name(from), Peer: w.Name(to)}
 				delay = there + back
 			}
 		}
@@ -133,7 +133,7 @@ func sufficientElection(w *node.World, quorum []base.NodeID, need repair.Need) b
 	others := append([]string{need.Coordinator, need.Oracle, need.Directory}, need.Nodes...)
 	for _, name := range others {
 		if name != "" {
-			nodes = append(nodes, base.NodeID(numberOf(name)))
+			nodes = append(nodes, w.NodeID(name))
 		}
 	}
 	_, delay := slowestLink(w, nodes)
@@ -172,7 +172,7 @@ func slowClocks(w *node.World, nodes []base.NodeID) (plan repair.Plan) {
 	for _, n := range nodes {
 		isSlow := w.Shared.Clocks.Rate(n) < clock.NormalRate
 		if isSlow && w.LongestElection(n) > w.Shared.Settings.VoteTimeout {
-			plan = append(plan, repair.Obstacle{Kind: repair.SlowClock, Node: n.String()})
+			plan = append(plan, repair.Obstacle{Kind: repair.SlowClock, Node: w.Name(n), NodeNumber: int(n)})
 		}
 	}
 	return plan

@@ -31,14 +31,14 @@ func Append(w *node.World, e *view.Error, d repair.Diagnosis) *view.Error {
 
 // DownError returns the error for an operation that needs n to be up.
 func DownError(w *node.World, n *node.Node) error {
-	return DownErrorFor(w, n, view.ErrNodeDown, repair.Need{Nodes: Names(n.ID)})
+	return DownErrorFor(w, n, view.ErrNodeDown, repair.Need{Nodes: w.Names(n.ID)})
 }
 
 // DownErrorFor is like DownError for an operation that needs more than n.
 func DownErrorFor(w *node.World, n *node.Node, kind error, need repair.Need) error {
-	e := &view.Error{Kind: kind, Node: n.ID.String(), Message: n.ID.String() + " is down."}
+	e := &view.Error{Kind: kind, Node: n.Name(), Message: n.Name() + " is down."}
 	if n.State == node.Recovering {
-		e.Message = n.ID.String() + " is still recovering. RUN lets it finish."
+		e.Message = n.Name() + " is still recovering. RUN lets it finish."
 	}
 	return Explain(w, node.ExplainOutage(w, e), repair.Down, need)
 }
@@ -54,7 +54,7 @@ func NoCoordinatorError(w *node.World) *view.Error {
 	}
 	if len(draining) > 0 {
 		e.Message = fmt.Sprintf("no node can coordinate: every running node (%s) is draining.",
-			base.JoinNames(draining...))
+			w.JoinNames(draining...))
 	}
 	return ExplainForAny(w, node.ExplainOutage(w, e), cluster{w}.ActiveNodes(), "")
 }
@@ -72,15 +72,15 @@ func ExplainForAny(w *node.World, e *view.Error, nodes []string, alternative str
 // withServices adds to the need of a transaction the placed services that its coordinator must ask.
 func withServices(w *node.World, need repair.Need) repair.Need {
 	if w.Shared.Oracle.IsRemote() {
-		need.Oracle = w.Services.OracleNode.String()
+		need.Oracle = w.Name(w.Services.OracleNode)
 	}
 	if w.Services.DirectoryNode == 0 || need.Coordinator == "" {
 		return need
 	}
-	coordinator := w.Nodes[numberOf(need.Coordinator)]
-	lacksRoute := func(name string) bool { return !coordinator.HasRoute(base.RangeID(numberOf(name))) }
+	coordinator := w.Nodes[w.NodeID(need.Coordinator)]
+	lacksRoute := func(name string) bool { return !coordinator.HasRoute(rangeID(name)) }
 	if slices.ContainsFunc(need.Ranges, lacksRoute) {
-		need.Directory = w.Services.DirectoryNode.String()
+		need.Directory = w.Name(w.Services.DirectoryNode)
 	}
 	return need
 }

@@ -34,7 +34,7 @@ func PlanForDoubt(w *node.World, key string, txn base.TxnID) (plan repair.Plan) 
 // InformantsOn returns the informants of the first participant on a node that is in doubt about a
 // transaction, or would be after a restart. It returns nil if there is no such participant.
 func InformantsOn(w *node.World, name string, txn base.TxnID) []repair.Informant {
-	for _, p := range w.Nodes[numberOf(name)].ParticipantsOnceUp() {
+	for _, p := range w.Nodes[w.NodeID(name)].ParticipantsOnceUp() {
 		if p.IsInDoubt(txn) {
 			return slices.Collect(informants(w, p, txn))
 		}
@@ -60,7 +60,7 @@ func informants(
 		}
 		var others []repair.Informant
 		isListed := map[string]bool{usual.Node: true}
-		for _, name := range Names(d.informedNodes()...) {
+		for _, name := range w.Names(d.informedNodes()...) {
 			if !isListed[name] {
 				isListed[name] = true
 				others = append(others, repair.Informant{Node: name, Plan: d.planToReach([]string{name}, nil)})
@@ -87,13 +87,13 @@ type doubt struct {
 // needOfRange returns the need of a range to serve. A slow link between replicas can keep it
 // electing leaders.
 func needOfRange(w *node.World, id base.RangeID) repair.Need {
-	return repair.Need{Ranges: Names(id), HasTimedOut: w.Shared.Settings.Replicated}
+	return repair.Need{Ranges: RangeNames(id), HasTimedOut: w.Shared.Settings.Replicated}
 }
 
 // planToReach returns what keeps the participant from some nodes and ranges.
 func (d *doubt) planToReach(nodes, ranges []string) repair.Plan {
 	need := needOfRange(d.world, d.participant.ID)
-	need.Nodes = append(Names(d.participant.Node), nodes...)
+	need.Nodes = append(d.world.Names(d.participant.Node), nodes...)
 	need.Ranges = append(need.Ranges, ranges...)
 	return Plan(d.world, need)
 }
@@ -101,7 +101,7 @@ func (d *doubt) planToReach(nodes, ranges []string) repair.Plan {
 // usualInformant returns the source that has the outcome wherever the transaction has stopped.
 func (d *doubt) usualInformant() repair.Informant {
 	if d.Anchor != 0 {
-		return repair.Informant{Plan: d.planToReach(nil, Names(d.Anchor))}
+		return repair.Informant{Plan: d.planToReach(nil, RangeNames(d.Anchor))}
 	}
 	// A participant answers its own inquiry to a removed coordinator (rule N5 in protocol.md).
 	coordinator := d.Coordinator
@@ -109,7 +109,8 @@ func (d *doubt) usualInformant() repair.Informant {
 		coordinator = d.participant.Node
 	}
 	if !d.CanTerminate || !d.WasDown {
-		return repair.Informant{Node: coordinator.String(), Plan: d.planToReach(Names(coordinator), nil)}
+		name := d.world.Name(coordinator)
+		return repair.Informant{Node: name, Plan: d.planToReach([]string{name}, nil)}
 	}
 	// Under three-phase commit, a participant that has crashed may decide only with all others (rule
 	// H5).
@@ -117,7 +118,7 @@ func (d *doubt) usualInformant() repair.Informant {
 	for _, other := range d.Others {
 		peers = append(peers, other.Range.String())
 	}
-	return repair.Informant{Plan: d.planToReach(Names(coordinator), peers)}
+	return repair.Informant{Plan: d.planToReach(d.world.Names(coordinator), peers)}
 }
 
 // informedNodes returns the nodes that would end the doubt by themselves, once they are up and can

@@ -9,6 +9,7 @@ import (
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
+	"conclave/engine/protocol/nodename"
 )
 
 // Coordinators, participants and Raft replicas are state machines without I/O. In a step, one of
@@ -95,6 +96,7 @@ type Shared struct {
 	Clocks    *clock.Clocks
 	Ages      base.Ages
 	NoVotes   *NoVotes // may be nil
+	Names     nodename.Table
 }
 
 // NextStartTS allocates a transaction's start timestamp on node n (rule B1).
@@ -308,6 +310,6 @@ func (l *List) Trace(what What, txn base.TxnID, f base.Facts) {
 // TraceTimeout emits a trace event saying that node n did not reply in time.
 func (l *List) TraceTimeout(txn base.TxnID, n base.NodeID) {
 	if l.Tracing {
-		l.Trace(TimedOut, txn, base.Facts{Who: n.String()})
+		l.Trace(TimedOut, txn, base.Facts{Who: n.Name(l.Names)})
 	}
 }

@@ -26,7 +26,7 @@ func members(s *scheduler.Scheduler, d *ranges.Descriptor) *wal.Members {
 func Leader(s *scheduler.Scheduler, key string) (string, error) {
 	d := s.World.Shared.Directory.Locate(key)
 	if n := s.World.Leader(d.ID); n != 0 {
-		return n.String(), nil
+		return s.World.Name(n), nil
 	}
 	return "", view.Errorf(view.ErrNodeDown,
 		"%v, the range of %s, has no leader now. REPLICAS shows its replicas.", d.ID, key)
@@ -70,9 +70,9 @@ func Move(s *scheduler.Scheduler, key, from, to string) (*node.AdminOp, error) {
 		if s.World.Shared.Settings.Replicated {
 			return nil, view.Errorf(view.ErrLimit,
 				"%v has replicas on %s. Use FROM to choose the one to move.",
-				desc.ID, base.JoinNames(config.Voters...))
+				desc.ID, s.World.JoinNames(config.Voters...))
 		}
-		from = config.Voters[0].String()
+		from = s.World.Name(config.Voters[0])
 	}
 	source, err := s.Node(from)
 	if err != nil {
@@ -106,7 +106,7 @@ func checkMove(s *scheduler.Scheduler, desc *ranges.Descriptor, move *node.Admin
 		e := view.Errorf(view.ErrBusy, "%v is being moved. Try again when that is done.", desc.ID)
 		if config.To != 0 && w.Sim.Partitioned(desc.Node, config.To) {
 			e = view.Errorf(view.ErrBusy, "%v is being moved to %v, which is partitioned from %v.",
-				desc.ID, config.To, desc.Node)
+				desc.ID, w.Name(config.To), w.Name(desc.Node))
 			return diagnose.Explain(w, e, repair.Partitioned, needOfEarlierMove(w, desc.ID))
 		}
 		return diagnose.Explain(w, e, repair.None, needOfEarlierMove(w, desc.ID))
@@ -114,14 +114,14 @@ func checkMove(s *scheduler.Scheduler, desc *ranges.Descriptor, move *node.Admin
 		return noReplicaError(s, desc, source)
 	case config.Has(target.ID):
 		return view.Errorf(view.ErrLimit,
-			"%v already has a replica of %v. Name a node that has none.", target.ID, desc.ID)
+			"%v already has a replica of %v. Name a node that has none.", target.Name(), desc.ID)
 	case isDown(target.ID):
 		return diagnose.DownErrorFor(w, target, view.ErrNodeDown, needOf(w, move))
 	case target.Membership == node.Draining:
 		return scheduler.DrainingError(target)
 	case 2*len(live) <= len(config.Voters):
 		e := view.Errorf(view.ErrUnavailable, "%v has no quorum: its replicas are on %s, with %d up.",
-			desc.ID, base.JoinNames(config.Voters...), len(live))
+			desc.ID, w.JoinNames(config.Voters...), len(live))
 		return diagnose.Explain(w, e, repair.Down, needOf(w, move))
 	case target.DiskFull() || (source.DiskFull() && w.Group(desc.ID) == nil):
 		e := view.Errorf(view.ErrUnavailable, "cannot MOVE while a disk is full.")
@@ -134,13 +134,13 @@ func checkMove(s *scheduler.Scheduler, desc *ranges.Descriptor, move *node.Admin
 // reaches.
 func needOf(w *node.World, op *node.AdminOp) repair.Need {
 	need := repair.Need{
-		Ranges: diagnose.Names(op.Range),
+		Ranges: diagnose.RangeNames(op.Range),
 		// An unreplicated range first writes a snapshot of itself.
 		Writes:      w.Group(op.Range) == nil,
 		HasTimedOut: op.Status == node.AdminTimedOut,
 	}
 	if op.To != 0 {
-		need.Nodes = diagnose.Names(op.To)
+		need.Nodes = w.Names(op.To)
 		need.Writers = need.Nodes
 	}
 	return need
@@ -153,10 +153,10 @@ func needOfEarlierMove(w *node.World, id base.RangeID) repair.Need {
 	if g == nil || g.Members.To == 0 {
 		return repair.Need{}
 	}
-	need := repair.Need{Ranges: diagnose.Names(id)}
+	need := repair.Need{Ranges: diagnose.RangeNames(id)}
 	// A move to a node that is down is rolled back (rule Q11).
 	if w.Nodes[g.Members.To].State != node.Down {
-		need.Nodes = diagnose.Names(g.Members.To)
+		need.Nodes = w.Names(g.Members.To)
 	}
 	return need
 }
@@ -169,14 +169,14 @@ func CheckDirectory(w *node.World) error {
 		return nil
 	}
 	e := view.Errorf(view.ErrUnavailable,
-		"the directory on %v is down, so no range can be split or moved.", at)
-	e.Node = at.String()
+		"the directory on %v is down, so no range can be split or moved.", w.Name(at))
+	e.Node = w.Name(at)
 	return diagnose.Explain(w, node.ExplainOutage(w, e), repair.Down, repair.Need{Directory: e.Node})
 }
 
 func noReplicaError(s *scheduler.Scheduler, d *ranges.Descriptor, n *node.Node) error {
 	return view.Errorf(view.ErrLimit, "%v has no replica of %v, which is on %s.",
-		n.ID, d.ID, base.JoinNames(members(s, d).Voters...))
+		n.Name(), d.ID, s.World.JoinNames(members(s, d).Voters...))
 }
 
 // AdminError returns the error of a failed admin operation, or nil if it is pending or has
@@ -189,15 +189,15 @@ func AdminError(w *node.World, op *node.AdminOp) error {
 		return diagnose.Explain(w, e, repair.None, needOf(w, op))
 	case node.AdminTargetDown:
 		e := view.Errorf(view.ErrUnavailable,
-			"%v went down, so the replica of %v stays on %v.", op.To, op.Range, op.From)
+			"%v went down, so the replica of %v stays on %v.", w.Name(op.To), op.Range, w.Name(op.From))
 		if op.Kind == node.AdminLead {
 			e = view.Errorf(view.ErrNodeDown,
-				"%v went down before it could become leader of %v.", op.To, op.Range)
+				"%v went down before it could become leader of %v.", w.Name(op.To), op.Range)
 		}
 		return diagnose.Explain(w, e, repair.Down, needOf(w, op))
 	case node.AdminTargetFull:
 		e := view.Errorf(view.ErrUnavailable,
-			"%v cannot lead %v while its disk is full.", op.To, op.Range)
+			"%v cannot lead %v while its disk is full.", w.Name(op.To), op.Range)
 		return diagnose.Explain(w, e, repair.FullDisk, needOf(w, op))
 	case node.AdminRangeBusy:
 		e := view.Errorf(view.ErrBusy,
@@ -220,7 +220,7 @@ func planGroupSplit(
 	op := &node.AdminOp{Kind: node.AdminSplit, Range: d.ID, Key: key}
 	if to.ID != d.Node {
 		if r := s.World.Serving(d.ID); r != nil && !r.EmptyFrom(key) {
-			return nil, notEmptyError(key, to.ID)
+			return nil, notEmptyError(key, to.Name())
 		}
 		op.To = to.ID
 	}
@@ -232,7 +232,7 @@ func splitGroup(s *scheduler.Scheduler, op *node.AdminOp, end func(error)) {
 	runAdminOp(s, op, func(err error) {
 		if err != nil || op.To == 0 {
 			end(err)
-		} else if move, err := Move(s, op.Key, "", op.To.String()); err != nil {
+		} else if move, err := Move(s, op.Key, "", s.World.Name(op.To)); err != nil {
 			end(err)
 		} else {
 			runAdminOp(s, move, end)

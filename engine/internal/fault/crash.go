@@ -149,7 +149,7 @@ func TornTails(s *scheduler.Scheduler) []string {
 	// Nodes is indexed by node ID, and IDs start at 1.
 	for _, n := range s.World.Nodes[1:] {
 		if torn := n.TakeTornTail(); torn != "" {
-			cut = append(cut, n.ID.String()+": "+torn)
+			cut = append(cut, n.Name()+": "+torn)
 		}
 	}
 	return cut

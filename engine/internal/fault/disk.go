@@ -65,7 +65,7 @@ func Checkpoint(s *scheduler.Scheduler, name string) error {
 			}
 			n.Checkpoint()
 			if n.HasDiskError() {
-				failed = unavailableError(s, n, repair.Need{Nodes: diagnose.Names(n.ID)})
+				failed = unavailableError(s, n, repair.Need{Nodes: s.World.Names(n.ID)})
 			}
 		}
 		s.Settle(nil)
@@ -82,7 +82,7 @@ func Checkpoint(s *scheduler.Scheduler, name string) error {
 	s.Settle(nil)
 	if n.State != node.Up {
 		// A sync of the checkpoint failed, which crashes the node.
-		return unavailableError(s, n, repair.Need{Nodes: diagnose.Names(n.ID)})
+		return unavailableError(s, n, repair.Need{Nodes: s.World.Names(n.ID)})
 	}
 	return nil
 }

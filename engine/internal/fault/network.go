@@ -41,7 +41,7 @@ func partitionText(s *scheduler.Scheduler, groups [][]string, groupOf []int) str
 	var rest []string
 	for _, n := range s.World.Members() {
 		if groupOf[n.ID] == 0 {
-			rest = append(rest, n.ID.String())
+			rest = append(rest, n.Name())
 		}
 	}
 	if len(rest) > 0 {
@@ -74,7 +74,7 @@ func Drop(s *scheduler.Scheduler, from, to string, n int) error {
 	}
 	return onLink(s, from, to, func(a, b base.NodeID) {
 		s.World.Sim.Drop(a, b, n)
-		s.World.Trace(effect.Dropping, base.Facts{Count: uint64(n), Who: base.JoinNames(a, b)})
+		s.World.Trace(effect.Dropping, base.Facts{Count: uint64(n), Who: s.World.JoinNames(a, b)})
 		s.World.FaultsChanged()
 	})
 }
@@ -86,7 +86,7 @@ func Duplicate(s *scheduler.Scheduler, from, to string, n int) error {
 	}
 	return onLink(s, from, to, func(a, b base.NodeID) {
 		s.World.Sim.Duplicate(a, b, n)
-		s.World.Trace(effect.Duplicating, base.Facts{Count: uint64(n), Who: base.JoinNames(a, b)})
+		s.World.Trace(effect.Duplicating, base.Facts{Count: uint64(n), Who: s.World.JoinNames(a, b)})
 	})
 }
 
@@ -98,7 +98,7 @@ func Delay(s *scheduler.Scheduler, from, to string, d base.Time) error {
 	return onLink(s, from, to, func(a, b base.NodeID) {
 		s.World.Sim.Delay(a, b, d)
 		s.World.Trace(effect.Delaying,
-			base.Facts{Value: view.Duration(d).String(), Count: uint64(d), Who: base.JoinNames(a, b)})
+			base.Facts{Value: view.Duration(d).String(), Count: uint64(d), Who: s.World.JoinNames(a, b)})
 	})
 }
 

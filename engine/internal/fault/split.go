@@ -62,11 +62,11 @@ func beginSplit(s *scheduler.Scheduler, key, to string) (*node.AdminOp, error) {
 	if err := CheckDirectory(s.World); err != nil {
 		return nil, err
 	}
-	need := repair.Need{Writers: diagnose.Names(from.ID, target.ID)}
+	need := repair.Need{Writers: s.World.Names(from.ID, target.ID)}
 	switch {
 	case d.Span.Lo == key && target != from:
 		return nil, view.Errorf(view.ErrLimit, "a range already starts at %s. To put it on %v, use %s.",
-			key, target.ID, placingStatement(s, &d, key, target.ID))
+			key, target.Name(), placingStatement(s, &d, key, target.ID))
 	case d.Span.Lo == key:
 		return nil, view.Errorf(view.ErrLimit, "a range already starts at %s.", key)
 	case s.World.Shared.Settings.Replicated && to != "":
@@ -115,15 +115,15 @@ func checkSplittable(w *node.World, d *ranges.Descriptor, key string, to base.No
 	switch {
 	case r == nil || r.Node != d.Node || r.Epoch != d.Epoch:
 		e := view.Errorf(view.ErrUnavailable,
-			"%v has lost range %v with the tail of its WAL.", d.Node, d.ID)
-		e.Node = d.Node.String()
-		return diagnose.Explain(w, e, repair.LostRange, repair.Need{Ranges: diagnose.Names(d.ID)})
+			"%v has lost range %v with the tail of its WAL.", w.Name(d.Node), d.ID)
+		e.Node = w.Name(d.Node)
+		return diagnose.Explain(w, e, repair.LostRange, repair.Need{Ranges: diagnose.RangeNames(d.ID)})
 	case r.InUse():
 		e := view.Errorf(view.ErrBusy,
 			"range %v has a lock, an intent or a waiter: try again when it is idle.", d.ID)
 		return diagnose.ExplainRangeInUse(w, e, d.ID)
 	case to != d.Node && !r.EmptyFrom(key):
-		return notEmptyError(key, to)
+		return notEmptyError(key, w.Name(to))
 	}
 	return nil
 }
@@ -132,7 +132,7 @@ func unavailableError(s *scheduler.Scheduler, n *node.Node, need repair.Need) er
 	return diagnose.DownErrorFor(s.World, n, view.ErrUnavailable, need)
 }
 
-func notEmptyError(key string, to base.NodeID) error {
+func notEmptyError(key, to string) error {
 	return view.Errorf(view.ErrBusy, "there is data at or above %s, and ON places only an empty "+
 		"range. Use SPLIT %s, then MOVE %[2]s TO %v.", key, quoteKey(key), to)
 }
@@ -145,11 +145,11 @@ func placingStatement(
 	key = quoteKey(key)
 	switch {
 	case !s.World.Shared.Settings.Replicated:
-		return fmt.Sprintf("MOVE %s TO %v", key, to)
+		return fmt.Sprintf("MOVE %s TO %v", key, s.World.Name(to))
 	case slices.Contains(members(s, d).Voters, to):
-		return fmt.Sprintf("LEAD %s ON %v", key, to)
+		return fmt.Sprintf("LEAD %s ON %v", key, s.World.Name(to))
 	}
-	return fmt.Sprintf("MOVE %s FROM %v TO %v", key, d.Node, to)
+	return fmt.Sprintf("MOVE %s FROM %v TO %v", key, s.World.Name(d.Node), s.World.Name(to))
 }
 
 // quoteKey returns key as it can be typed in a statement: bare only if it is plainly one word.

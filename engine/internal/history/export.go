@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/trace"
 	"conclave/engine/internal/wal"
+	"conclave/engine/protocol/nodename"
 )
 
 // A history, the input of CHECK, has two halves. The clients' half is each transaction's operations
@@ -96,7 +97,7 @@ func (b historyBuilder) AddVersion(v *check.Item) {
 }
 
 func (st *Store) exportNodes(out sink) (isComplete bool) {
-	if !exportLog(st.World.DecisionLog, out, st.Cancelled) {
+	if !exportLog(st.World.DecisionLog, st.World.Shared.Names, out, st.Cancelled) {
 		return false
 	}
 	for _, d := range st.World.Shared.Directory.All() {
@@ -107,10 +108,13 @@ func (st *Store) exportNodes(out sink) (isComplete bool) {
 
 // exportLog sends the decisions and the installed versions of a decision log to out.
 // cancelled may be nil.
-func exportLog(log *trace.DecisionLog, out sink, cancelled func() bool) (isComplete bool) {
+func exportLog(
+	log *trace.DecisionLog, names nodename.Table, out sink, cancelled func() bool,
+) (isComplete bool) {
 	const pollEvery = 1024
 	logs := logReader{
-		out: out, prepared: map[txnRange]*wal.Prepared{}, heuristic: map[txnRange]bool{},
+		names: names, out: out,
+		prepared: map[txnRange]*wal.Prepared{}, heuristic: map[txnRange]bool{},
 		sinceHeuristic: map[string][]installRef{}, awaitingTS: map[base.TxnID]bool{},
 	}
 	for i := log.First(); i < log.End(); i++ {
@@ -156,10 +160,10 @@ func (st *Store) AppendState(b []byte) []byte {
 // exportRange sends the final state of a range to out. If its replicas have diverged, it uses a
 // replica that has lost data, whichever one is the leader.
 func (st *Store) exportRange(out sink, d ranges.Descriptor) {
-	v := check.Range{Lo: d.Span.Lo, Hi: d.Span.Hi, Node: d.Node.String(), Down: true}
+	v := check.Range{Lo: d.Span.Lo, Hi: d.Span.Hi, Node: st.World.Name(d.Node), Down: true}
 	r := st.World.CommittedState(d.ID)
 	if diverged := st.World.DivergedState(d.ID); diverged != nil {
-		r, v.Node = diverged, diverged.Node.String()
+		r, v.Node = diverged, st.World.Name(diverged.Node)
 	}
 	if r == nil {
 		// A running node that has lost the range has lost all its versions.
@@ -193,6 +197,7 @@ func itemOf(key string, v base.Version) check.Item {
 // A heuristic decision is an operator's commit or abort of an in-doubt transaction on one node
 // (RESOLVE). The real decision is logged there later, and may differ.
 type logReader struct {
+	names          nodename.Table
 	out            sink
 	prepared       map[txnRange]*wal.Prepared // transactions not yet finished on that range
 	heuristic      map[txnRange]bool          // those that got a heuristic decision there
@@ -268,7 +273,7 @@ func (r *logReader) read(e trace.Entry) {
 		}
 		for _, w := range writes {
 			v := base.Version{TS: rec.CommitTS, Txn: rec.Txn, Value: w.Value}
-			r.install = check.Install{Node: e.Node.String(), Item: itemOf(w.Key, v)}
+			r.install = check.Install{Node: e.Node.Name(r.names), Item: itemOf(w.Key, v)}
 			r.out.AddInstall(&r.install)
 			if since, tracked := r.sinceHeuristic[w.Key]; tracked || rec.Heuristic {
 				v := installRef{r.installs, uint64(rec.Txn), uint64(rec.CommitTS)}
@@ -296,7 +301,7 @@ func (r *logReader) retimestamp(key string, txn, to uint64) {
 
 // addDecision adds a decision, with the node and the transaction of a log entry.
 func (r *logReader) addDecision(e trace.Entry, d check.Decision) {
-	d.Node = e.Node.String()
+	d.Node = e.Node.Name(r.names)
 	d.Txn = uint64(e.Record.TxnID())
 	r.out.AddDecision(d)
 }

@@ -36,8 +36,8 @@ func (st *Store) checkRecoveredReadable() error {
 	for _, d := range st.World.Shared.Directory.All() {
 		if st.recoveredTxn > 0 && st.World.CommittedState(d.ID) == nil {
 			e := view.Errorf(view.ErrUnavailable,
-				"an invariant starts from the recovered data, and %v is down.", d.Node)
-			return diagnose.Explain(st.World, e, repair.Down, repair.Need{Ranges: diagnose.Names(d.ID)})
+				"an invariant starts from the recovered data, and %v is down.", st.World.Name(d.Node))
+			return diagnose.Explain(st.World, e, repair.Down, repair.Need{Ranges: diagnose.RangeNames(d.ID)})
 		}
 	}
 	return nil

@@ -53,10 +53,10 @@ func (ev *evidence) addHeuristicRecord(n base.NodeID, rec wal.Record) {
 }
 
 // heuristicViews returns the distinct heuristic decisions.
-func (ev *evidence) heuristicViews(isReplicated bool) (list []view.Heuristic) {
+func (ev *evidence) heuristicViews(w *node.World) (list []view.Heuristic) {
 	for _, h := range ev.heuristics {
-		v := view.Heuristic{Participant: h.node.String(), Commit: h.commit}
-		if isReplicated {
+		v := view.Heuristic{Participant: w.Name(h.node), Commit: h.commit}
+		if w.Shared.Directory.Replicas > 1 {
 			v.Participant = h.rangeID.String()
 		}
 		if !slices.Contains(list, v) {
@@ -179,7 +179,7 @@ func (st *Store) gatherEvidence(id base.TxnID, start base.TS, v *view.Status) ev
 		}
 		scheduler.LogOf(n).EntriesOf(id, func(e wal.Entry) {
 			v.Records = append(v.Records, view.NodeRecord{
-				Node: n.ID.String(), Record: wal.Inner(e.Record).Type().String(),
+				Node: n.Name(), Record: wal.Inner(e.Record).Type().String(),
 				ReadOnly: wal.IsReadOnlyCommit(e.Record),
 			})
 			if rec, ok := wal.Inner(e.Record).(*wal.Committed); ok {
@@ -208,7 +208,7 @@ func (st *Store) gatherEvidence(id base.TxnID, start base.TS, v *view.Status) ev
 			ev.addVersions(n, id)
 		}
 	}
-	v.Heuristics = ev.heuristicViews(st.World.Shared.Directory.Replicas > 1)
+	v.Heuristics = ev.heuristicViews(st.World)
 	// Under three-phase commit, a partition can make some nodes commit and others abort.
 	v.Split = allLogs.canTerminate && allLogs.committed && allLogs.aborted
 	if parts := st.parts[id]; parts != nil {

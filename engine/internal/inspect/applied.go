@@ -54,7 +54,7 @@ func Progress(sched *scheduler.Scheduler, txn uint64) tooling.ProgressByNode {
 		for _, r := range appliedStates(sched, n) {
 			byRange[r.ID.String()] = progressOf(r, base.TxnID(txn))
 		}
-		byNode[n.ID.String()] = byRange
+		byNode[n.Name()] = byRange
 	}
 	return byNode
 }

@@ -134,7 +134,7 @@ func NewestVersion(sched *scheduler.Scheduler, key string) (view.Version, bool) 
 	for _, d := range sched.World.Shared.Directory.Overlapping(base.KeySpan(key)) {
 		if r := participantOf(sched, d); r != nil {
 			v, found := r.NewestVersion(key)
-			return versionView(d.Node, key, v), found
+			return versionView(sched.World.Name(d.Node), key, v), found
 		}
 	}
 	return view.Version{}, false
@@ -144,12 +144,12 @@ func unavailableError(sched *scheduler.Scheduler, n base.NodeID, r base.RangeID)
 	e := view.Errorf(view.ErrUnavailable, "%v has no leader, so its changes cannot be read.", r)
 	e.Outage = repair.Outage{LeaderlessRange: r.String()}
 	if scheduler.IsDown(sched.World.Nodes[n]) {
-		e.Message = n.String() + " is down, so its changes cannot be read."
-		e.Outage = repair.Outage{DownNode: n.String()}
+		e.Message = sched.World.Name(n) + " is down, so its changes cannot be read."
+		e.Outage = repair.Outage{DownNode: sched.World.Name(n)}
 	}
-	e.Node = n.String()
+	e.Node = sched.World.Name(n)
 	w := sched.World
-	need := repair.Need{Ranges: diagnose.Names(r)}
+	need := repair.Need{Ranges: diagnose.RangeNames(r)}
 	return diagnose.Explain(w, node.ExplainOutage(w, e), repair.Down, need)
 }
 

@@ -12,7 +12,7 @@ func Clocks(sched *scheduler.Scheduler) (views []view.Clock) {
 	clocks := sched.World.Shared.Clocks
 	for _, n := range sched.World.Members() {
 		views = append(views, view.Clock{
-			Node: n.ID.String(), Offset: view.Duration(clocks.Offset(n.ID)), Rate: clocks.Rate(n.ID),
+			Node: n.Name(), Offset: view.Duration(clocks.Offset(n.ID)), Rate: clocks.Rate(n.ID),
 			Physical: view.Duration(clocks.Physical(n.ID).Time()),
 			Logical:  view.Duration(clocks.Logical(n.ID).Time()),
 			LastTS:   uint64(clocks.LastTS(n.ID)),
@@ -53,8 +53,8 @@ func PercolatorLocks(sched *scheduler.Scheduler) (views []view.PercolatorLock) {
 					}
 				}
 				v := view.PercolatorLock{
-					Txn: uint64(d.Txn), Node: n.ID.String(), Key: d.FirstKey, IsPrimary: d.Anchor == r.ID,
-					PrimaryNode: w.Shared.Directory.NodeOf(d.Anchor).String(),
+					Txn: uint64(d.Txn), Node: n.Name(), Key: d.FirstKey, IsPrimary: d.Anchor == r.ID,
+					PrimaryNode: w.Name(w.Shared.Directory.NodeOf(d.Anchor)),
 					TTL:         view.Duration(max(0, deadlines[d.TTLTimer]-w.Sim.Now())),
 				}
 				v.Decision, v.PrimaryKey = primaryState(w.CommittedState(d.Anchor), d.Txn)

@@ -34,7 +34,7 @@ func CheckReplicas(sched *scheduler.Scheduler) error {
 			state := replica.State().AppendSnapshot(nil, nil)
 			if other, ok := byIndex[s.CommitIndex]; ok && !bytes.Equal(other.state, state) {
 				return fmt.Errorf("%v and %v have applied %v up to #%d, but their states differ",
-					other.on, n, d.ID, s.CommitIndex)
+					sched.World.Name(other.on), sched.World.Name(n), d.ID, s.CommitIndex)
 			}
 			byIndex[s.CommitIndex] = replicaState{n, state}
 		}

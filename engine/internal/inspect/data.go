@@ -11,6 +11,7 @@ import (
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/wal"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/view"
 )
 
@@ -58,7 +59,7 @@ func inKeyOrder(list []*participant.Participant) []*participant.Participant {
 }
 
 func lockView(n *node.Node, h *participant.Hold) view.Lock {
-	v := view.Lock{Node: n.ID.String(), Key: h.Key, Txn: uint64(h.Txn), Mode: h.Mode}
+	v := view.Lock{Node: n.Name(), Key: h.Key, Txn: uint64(h.Txn), Mode: h.Mode}
 	for _, w := range h.Waiters {
 		v.Waiters = append(v.Waiters, w.String())
 	}
@@ -102,7 +103,7 @@ func Versions(sched *scheduler.Scheduler, key string) (views []view.Version) {
 	for _, d := range sched.World.Shared.Directory.Overlapping(span) {
 		if r := participantOf(sched, d); r != nil {
 			r.Versions(span, func(key string, v base.Version) {
-				views = append(views, versionView(d.Node, key, v))
+				views = append(views, versionView(sched.World.Name(d.Node), key, v))
 			})
 		}
 	}
@@ -122,17 +123,17 @@ func NextVersion(
 		r.Versions(span, func(key string, v base.Version) {
 			isOldest := !found || uint64(v.TS) < next.CommitTS
 			if uint64(v.TS) > after && isOldest {
-				next, found = versionView(d.Node, key, v), true
+				next, found = versionView(sched.World.Name(d.Node), key, v), true
 			}
 		})
 	}
 	return next, found
 }
 
-func versionView(at base.NodeID, key string, v base.Version) view.Version {
+func versionView(node, key string, v base.Version) view.Version {
 	return view.Version{
 		Key: key, CommitTS: uint64(v.TS), Value: v.Value.Data, Deleted: v.Value.Tombstone,
-		Txn: uint64(v.Txn), Node: at.String(),
+		Txn: uint64(v.Txn), Node: node,
 	}
 }
 
@@ -172,7 +173,7 @@ func Records(sched *scheduler.Scheduler, name string, n int) ([]view.Record, err
 
 // recordView is Record for a running cluster, which knows whether a Raft entry is committed.
 func recordView(sched *scheduler.Scheduler, id base.NodeID, e wal.Entry) view.Record {
-	v := Record(id, e)
+	v := Record(id, e, sched.World.Shared.Names)
 	if entry, ok := e.Record.(*wal.RaftEntry); ok {
 		g := sched.World.Group(entry.Range)
 		v.Uncommitted = g != nil && !g.IsCommitted(entry)
@@ -181,8 +182,10 @@ func recordView(sched *scheduler.Scheduler, id base.NodeID, e wal.Entry) view.Re
 }
 
 // Record returns the view of an entry of node id's log.
-func Record(id base.NodeID, e wal.Entry) view.Record {
-	v := view.Record{Node: id.String(), LSN: uint64(e.LSN), Synced: e.Synced, Type: view.RecordDamaged}
+func Record(id base.NodeID, e wal.Entry, names nodename.Table) view.Record {
+	v := view.Record{
+		Node: id.Name(names), LSN: uint64(e.LSN), Synced: e.Synced, Type: view.RecordDamaged,
+	}
 	if e.Record != nil {
 		v.Type = wal.Inner(e.Record).Type().String()
 		v.Txn = uint64(e.Record.TxnID())

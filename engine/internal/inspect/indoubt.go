@@ -49,7 +49,7 @@ func inDoubtView(
 	atCoordinator := logs.load(coordinator)[d.Txn]
 	isCutOff := sched.World.Sim.Partitioned(n.ID, coordinator.ID)
 	v := view.InDoubt{
-		Txn: uint64(d.Txn), Node: n.ID.String(), Coordinator: coordinator.ID.String(), Stage: d.Stage,
+		Txn: uint64(d.Txn), Node: n.Name(), Coordinator: coordinator.Name(), Stage: d.Stage,
 		Reachable:  coordinator.State == node.Up && !isCutOff,
 		LSN:        logs.load(n)[d.Txn].prepared,
 		Verdict:    atCoordinator.decision(),

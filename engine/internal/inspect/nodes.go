@@ -10,6 +10,7 @@ import (
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/sim"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/view"
 )
 
@@ -23,7 +24,7 @@ func Nodes(sched *scheduler.Scheduler) []view.Node {
 		}
 	}
 	for _, n := range sched.World.Nodes[1:] {
-		v := view.Node{Node: n.ID.String(), State: stateOf(n), Ranges: replicas[n.ID]}
+		v := view.Node{Node: n.Name(), State: stateOf(n), Ranges: replicas[n.ID]}
 		for _, r := range n.Participants() {
 			v.InDoubt += len(r.InDoubt())
 		}
@@ -63,7 +64,7 @@ func ArmedCrashPoints(sched *scheduler.Scheduler) []view.ArmedCrashPoint {
 	var views []view.ArmedCrashPoint
 	for _, a := range sched.World.ArmedCrashPoints() {
 		views = append(views, view.ArmedCrashPoint{
-			Number: a.Number, Node: a.Node.String(), Point: a.Point.String(), Count: a.Count,
+			Number: a.Number, Node: sched.World.Name(a.Node), Point: a.Point.String(), Count: a.Count,
 		})
 	}
 	return views
@@ -76,7 +77,7 @@ func Breakpoint(sched *scheduler.Scheduler) (v view.Breakpoint, paused bool) {
 		return v, false
 	}
 	return view.Breakpoint{
-		Node: at.Node.String(), Point: at.Point.String(), Txn: uint64(at.Txn),
+		Node: sched.World.Name(at.Node), Point: at.Point.String(), Txn: uint64(at.Txn),
 		Now: sched.World.AtBreakpoint(),
 	}, true
 }
@@ -100,15 +101,15 @@ func Ranges(sched *scheduler.Scheduler) []view.Range {
 	all := sched.World.Shared.Directory.All()
 	views := make([]view.Range, len(all))
 	for i, d := range all {
-		views[i] = Range(&d)
+		views[i] = Range(sched.World.Shared.Names, &d)
 	}
 	return views
 }
 
 // Range returns the view of a range.
-func Range(d *ranges.Descriptor) view.Range {
+func Range(names nodename.Table, d *ranges.Descriptor) view.Range {
 	return view.Range{
-		Range: d.ID.String(), From: d.Span.Lo, To: d.Span.Hi, Node: d.Node.String(),
+		Range: d.ID.String(), From: d.Span.Lo, To: d.Span.Hi, Node: d.Node.Name(names),
 		Epoch: uint64(d.Epoch),
 	}
 }
@@ -132,7 +133,7 @@ func nodeNames(sched *scheduler.Scheduler, include func(*node.Node) bool) []stri
 	names := make([]string, 0, len(sched.World.Nodes)-1)
 	for _, n := range sched.World.Members() {
 		if include(n) {
-			names = append(names, n.ID.String())
+			names = append(names, n.Name())
 		}
 	}
 	return names
@@ -151,7 +152,7 @@ func Messages(sched *scheduler.Scheduler) []view.Message {
 	for _, e := range sched.World.Sim.Pending() {
 		if e.Kind == sim.Deliver {
 			views = append(views, view.Message{
-				Message: fmt.Sprintf("m%d", e.ID), From: e.From.String(), To: e.To.String(),
+				Message: fmt.Sprintf("m%d", e.ID), From: sched.World.Name(e.From), To: sched.World.Name(e.To),
 				Kind: e.Msg.Kind(), Txn: uint64(e.Msg.Head().Txn), At: int64(e.At), Text: msg.Text(e.Msg),
 				Says: e.Msg.Facts(), Range: e.Msg.Head().Range.Range.String(), Raft: raftDetail(e.Msg, nil),
 				Payload: payloadOf(&effect.Event{Msg: e.Msg}),

@@ -41,7 +41,7 @@ func replicaView(sched *scheduler.Scheduler, id base.RangeID, nodeID base.NodeID
 		_, s = sched.World.Replica(id, nodeID)
 	}
 	v := view.Replica{
-		Range: id.String(), Node: nodeID.String(), Role: s.Role.String(),
+		Range: id.String(), Node: sched.World.Name(nodeID), Role: s.Role.String(),
 		Term: s.Term, Last: s.LastIndex, Committed: s.CommitIndex,
 	}
 	switch {
@@ -74,11 +74,13 @@ func NewLeaders(sched *scheduler.Scheduler) (views []view.Group) {
 func groupView(sched *scheduler.Scheduler, d *ranges.Descriptor) view.Group {
 	g := sched.World.Group(d.ID)
 	v := view.Group{
-		Range: d.ID.String(), From: d.Span.Lo, To: d.Span.Hi, Leader: d.Node.String(), Term: g.Term(),
+		Range: d.ID.String(), From: d.Span.Lo, To: d.Span.Hi, Leader: sched.World.Name(d.Node),
+		Term:   g.Term(),
 		Serves: sched.World.Serving(d.ID) != nil, Committed: g.CommitIndex, Diverged: g.Divergence,
 	}
 	if m := &g.Members; m.To != 0 {
-		v.MovesFrom, v.MovesTo, v.MoveStage = m.From.String(), m.To.String(), view.MoveSnapshot
+		v.MovesFrom, v.MovesTo = sched.World.Name(m.From), sched.World.Name(m.To)
+		v.MoveStage = view.MoveSnapshot
 		if m.IsVoter(m.To) || !m.IsVoter(m.From) {
 			v.MoveStage = view.MoveSwitch
 		} else if replicaView(sched, d.ID, m.To).Last > 0 {
@@ -89,7 +91,7 @@ func groupView(sched *scheduler.Scheduler, d *ranges.Descriptor) view.Group {
 		v.Copies = append(v.Copies, replicaView(sched, d.ID, n))
 	}
 	for _, n := range sched.World.Quorum(d.ID) {
-		v.Majority = append(v.Majority, n.String())
+		v.Majority = append(v.Majority, sched.World.Name(n))
 	}
 	return v
 }

@@ -14,16 +14,16 @@ func Routes(sched *scheduler.Scheduler, name string) (views []view.Route, err er
 		if sched.World.Services.DirectoryNode == 0 && !scheduler.IsDown(n) {
 			for _, d := range dir.All() {
 				views = append(views, view.Route{
-					Node: n.ID.String(), Range: d.ID.String(), From: d.Span.Lo, To: d.Span.Hi,
-					Target: d.Node.String(), Epoch: uint64(d.Epoch),
+					Node: n.Name(), Range: d.ID.String(), From: d.Span.Lo, To: d.Span.Hi,
+					Target: sched.World.Name(d.Node), Epoch: uint64(d.Epoch),
 				})
 			}
 		}
 		for _, e := range n.CachedRoutes() {
 			if d := dir.ByID(e.Addr.Range); e.Target != 0 {
 				views = append(views, view.Route{
-					Node: n.ID.String(), Range: d.ID.String(), From: e.Span.Lo, To: e.Span.Hi,
-					Target: e.Target.String(), Epoch: uint64(e.Addr.Epoch),
+					Node: n.Name(), Range: d.ID.String(), From: e.Span.Lo, To: e.Span.Hi,
+					Target: sched.World.Name(e.Target), Epoch: uint64(e.Addr.Epoch),
 					Stale: e.Target != d.Node || e.Addr.Epoch != d.Epoch,
 				})
 			}

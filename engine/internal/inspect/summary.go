@@ -33,7 +33,7 @@ func NodeSummary(
 	}
 	for _, d := range sched.World.Shared.Directory.All() {
 		if d.Node == n.ID {
-			v.Ranges = append(v.Ranges, Range(&d))
+			v.Ranges = append(v.Ranges, Range(sched.World.Shared.Names, &d))
 		}
 	}
 	v.Armed = armedOn(sched, n)
@@ -74,7 +74,7 @@ func coordinatorRoles(sched *scheduler.Scheduler, n *node.Node) (roles []view.Tx
 			continue
 		}
 		v := view.TxnRole{
-			Txn: uint64(t.ID), Coordinator: true, Phase: t.PhaseName(), Home: n.ID.String(), Since: -1,
+			Txn: uint64(t.ID), Coordinator: true, Phase: t.PhaseName(), Home: n.Name(), Since: -1,
 			All: t.NumParticipants(),
 		}
 		if t.Phase == txn.Active {
@@ -108,13 +108,13 @@ func participantRoles(sched *scheduler.Scheduler, n *node.Node) (roles []view.Tx
 	for _, r := range n.Participants() {
 		for _, d := range r.InDoubt() {
 			roles = append(roles, view.TxnRole{
-				Txn: uint64(d.Txn), Phase: view.PhasePrepared, Stage: d.Stage, Home: d.Coordinator.String(),
-				Since: since[d.Txn], CommitTS: uint64(d.Precommit),
+				Txn: uint64(d.Txn), Phase: view.PhasePrepared, Stage: d.Stage,
+				Home: sched.World.Name(d.Coordinator), Since: since[d.Txn], CommitTS: uint64(d.Precommit),
 			})
 		}
 		for _, w := range r.QueuedRequests() {
 			v := view.TxnRole{
-				Txn: uint64(w.Txn), Phase: view.PhaseWaiting, Home: w.Coordinator.String(), Key: w.Key,
+				Txn: uint64(w.Txn), Phase: view.PhaseWaiting, Home: sched.World.Name(w.Coordinator), Key: w.Key,
 				Request: w.Kind, Since: -1,
 			}
 			for _, h := range w.Holders {
@@ -124,8 +124,8 @@ func participantRoles(sched *scheduler.Scheduler, n *node.Node) (roles []view.Tx
 		}
 		for _, l := range r.LockHolders() {
 			roles = append(roles, view.TxnRole{
-				Txn: uint64(l.Txn), Phase: view.PhaseHoldingLocks, Home: l.Coordinator.String(), All: l.Locks,
-				Since: -1,
+				Txn: uint64(l.Txn), Phase: view.PhaseHoldingLocks, Home: sched.World.Name(l.Coordinator),
+				All: l.Locks, Since: -1,
 			})
 		}
 	}
@@ -197,11 +197,11 @@ func recentKeys(tail []wal.Entry) (keys []string) {
 
 func keyView(n *node.Node, k *participant.KeyView) view.Key {
 	v := view.Key{
-		Key: k.Name, Node: n.ID.String(), Older: k.Older, Intent: uint64(k.Intent),
+		Key: k.Name, Node: n.Name(), Older: k.Older, Intent: uint64(k.Intent),
 		Value: k.IntentValue.Data, Deleted: k.IntentValue.Tombstone,
 	}
 	for _, ver := range k.Versions {
-		v.Versions = append(v.Versions, versionView(n.ID, k.Name, ver))
+		v.Versions = append(v.Versions, versionView(n.Name(), k.Name, ver))
 	}
 	return v
 }

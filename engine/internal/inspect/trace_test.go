@@ -264,7 +264,7 @@ func TestTraceOfEachRecord(t *testing.T) {
 		if got.Raft != test.action || got.Payload != want || got.Range != "r4" {
 			t.Errorf("got %+v, want the entry %s with %+v", got, test.action, want)
 		}
-		row := inspect.Record(1, wal.Entry{Record: entry})
+		row := inspect.Record(1, wal.Entry{Record: entry}, "")
 		isSame := row.Payload == want && row.Heuristic == want.IsHeuristic
 		if base.JoinWords(row.Type, row.Content) != test.text || !isSame {
 			t.Errorf("WAL has %+v for the entry %s", row, test.text)

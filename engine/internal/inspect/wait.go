@@ -16,7 +16,7 @@ func Waits(sched *scheduler.Scheduler) []view.Request {
 	for _, n := range sched.World.Nodes[1:] {
 		for _, r := range n.Participants() {
 			for _, w := range r.QueuedRequests() {
-				views = append(views, requestView(n.ID, &w))
+				views = append(views, requestView(sched, n.ID, &w))
 			}
 		}
 	}
@@ -30,20 +30,22 @@ func WaitsOf(sched *scheduler.Scheduler, id uint64) []view.Request {
 	for _, n := range sched.World.Nodes[1:] {
 		for _, r := range n.Participants() {
 			if w, isQueued := r.FindQueuedRequest(base.TxnID(id)); isQueued {
-				views = append(views, requestView(n.ID, &w))
+				views = append(views, requestView(sched, n.ID, &w))
 			}
 		}
 	}
 	return views
 }
 
-func requestView(node base.NodeID, w *participant.QueuedRequest) view.Request {
-	v := view.Request{Txn: uint64(w.Txn), Node: node.String(), Key: w.Key, Request: w.Kind}
+func requestView(
+	sched *scheduler.Scheduler, node base.NodeID, w *participant.QueuedRequest,
+) view.Request {
+	v := view.Request{Txn: uint64(w.Txn), Node: sched.World.Name(node), Key: w.Key, Request: w.Kind}
 	v.Shared = w.IsShared
 	v.Behind = uint64(w.QueuedBehind)
 	for _, h := range w.Holders {
 		v.Holders = append(v.Holders, view.Holder{
-			Txn: uint64(h.Txn), Coordinator: h.Coordinator.String(), Prepared: h.Prepared,
+			Txn: uint64(h.Txn), Coordinator: sched.World.Name(h.Coordinator), Prepared: h.Prepared,
 		})
 	}
 	return v
@@ -55,7 +57,7 @@ func nodesOf(sched *scheduler.Scheduler, ranges []base.RangeID) (nodes []string)
 	for _, r := range ranges {
 		if id := sched.World.Shared.Directory.NodeOf(r); !slices.Contains(seen, id) {
 			seen = append(seen, id)
-			nodes = append(nodes, id.String())
+			nodes = append(nodes, sched.World.Name(id))
 		}
 	}
 	return nodes
@@ -69,7 +71,7 @@ func CommitProgress(sched *scheduler.Scheduler, id uint64) (view.CommitProgress,
 		if t == nil || t.Phase == txn.Ended {
 			continue
 		}
-		v := view.CommitProgress{Txn: id, Node: n.ID.String(), Phase: t.PhaseName()}
+		v := view.CommitProgress{Txn: id, Node: n.Name(), Phase: t.PhaseName()}
 		if t.Phase == txn.Notifying {
 			v.CommitTS = uint64(t.CommitTS())
 		}

@@ -62,14 +62,14 @@ func (w *World) rangeLeftovers(id base.RangeID, live participant.LiveTxns) (list
 func (n *Node) leftovers() (list []string) {
 	for _, t := range n.Coordinators() {
 		if t.Phase != txn.Active && t.Phase != txn.Preparing {
-			list = append(list, fmt.Sprintf("the coordinator of %v on %v is %v", t.ID, n.ID, t.Phase))
+			list = append(list, fmt.Sprintf("the coordinator of %v on %v is %v", t.ID, n.Name(), t.Phase))
 		}
 	}
 	for _, o := range n.orphans {
-		list = append(list, fmt.Sprintf("%v has not ended %v after its crash", n.ID, o.txn))
+		list = append(list, fmt.Sprintf("%v has not ended %v after its crash", n.Name(), o.txn))
 	}
 	if len(n.unsynced) > 0 || len(n.splits) > 0 {
-		list = append(list, fmt.Sprintf("%v has a record that is not synced", n.ID))
+		list = append(list, fmt.Sprintf("%v has a record that is not synced", n.Name()))
 	}
 	return list
 }

@@ -15,7 +15,7 @@ import (
 func (w *World) Pending() tooling.Pending {
 	p := tooling.Pending{IsMidEvent: w.AtStop(), HasEvents: w.Paused() || !w.Sim.Idle()}
 	if at := w.points.stoppedAt; p.IsMidEvent && w.exec.hasFrameOn(w.Nodes[at.Node]) {
-		p.Node, p.Point = at.Node.String(), at.Point.String()
+		p.Node, p.Point = w.Name(at.Node), at.Point.String()
 	}
 	timers, inFlight, isDeadlocked := w.Sim.TimersIn(nil), w.exchanges(nil), w.routes.deadlockTest()
 	for _, e := range timers {
@@ -51,7 +51,7 @@ func (w *World) describeTimer(
 		return t
 	}
 	h, name := e.Owner.(*host), timerName(e)
-	t.Node, t.Txn = e.To.String(), uint64(name.Txn)
+	t.Node, t.Txn = w.Name(e.To), uint64(name.Txn)
 	t.Purpose = timerPurposes[name.Timeout]
 	switch {
 	case h.gone:

@@ -244,7 +244,7 @@ func (w *World) AddDiskError(e *view.Error) *view.Error {
 	}
 	for _, n := range w.Nodes[1:] {
 		if n.HasDiskError() {
-			e.Appendf(" The disk of %v has failed: %v.", n.ID, n.diskErr)
+			e.Appendf(" The disk of %v has failed: %v.", n.Name(), n.diskErr)
 			if e.Cause == nil {
 				e.Cause = errors.Unwrap(n.diskErr) // the error number of a PathError
 			}
@@ -261,8 +261,8 @@ func (w *World) FirstDiskError() error { return w.firstDiskErr }
 func (n *Node) noteDiskError() {
 	n.downReason += ": " + n.diskErr.Error()
 	if w := n.world; w.firstDiskErr == nil {
-		e := view.Errorf(view.ErrUnavailable, "the disk of %v has failed: %v.", n.ID, n.diskErr)
-		e.Node, e.Cause = n.ID.String(), errors.Unwrap(n.diskErr)
+		e := view.Errorf(view.ErrUnavailable, "the disk of %v has failed: %v.", n.Name(), n.diskErr)
+		e.Node, e.Cause = n.Name(), errors.Unwrap(n.diskErr)
 		w.firstDiskErr = e
 	}
 }

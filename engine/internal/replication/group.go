@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/raft"
 	"conclave/engine/internal/wal"
+	"conclave/engine/protocol/nodename"
 )
 
 // Group is the global view of the replicas of one range. Like the range directory it never fails,
@@ -74,7 +75,9 @@ func (g *Group) Term() uint64 { return g.terms[len(g.terms)-1].Term }
 
 // RecordCommit records that the replica on the given node has committed e, and reports whether it
 // is the first to do so.
-func (g *Group) RecordCommit(e *wal.RaftEntry, node base.NodeID) (first bool) {
+func (g *Group) RecordCommit(
+	e *wal.RaftEntry, node base.NodeID, names nodename.Table,
+) (first bool) {
 	if e.Index <= g.CommitIndex {
 		if e.Index < g.restoredIndex {
 			g.learnTerm(raft.EntryID{Term: e.Term, Index: e.Index})
@@ -82,7 +85,7 @@ func (g *Group) RecordCommit(e *wal.RaftEntry, node base.NodeID) (first bool) {
 		if !g.IsCommitted(e) && !slices.Contains(g.DivergedNodes, node) {
 			g.DivergedNodes = append(g.DivergedNodes, node)
 			g.Divergence = fmt.Sprintf("%v has committed #%d of %v in term %d, another replica in term %d",
-				node, e.Index, g.Range, e.Term, g.TermAt(e.Index))
+				node.Name(names), e.Index, g.Range, e.Term, g.TermAt(e.Index))
 		}
 		return false
 	}

@@ -13,7 +13,7 @@ import (
 func groupWithTerms(terms ...uint64) *replication.Group {
 	g := replication.NewGroup(1, []base.NodeID{1, 2, 3}, 1, terms[0])
 	for i, term := range terms[1:] {
-		g.RecordCommit(&wal.RaftEntry{Index: uint64(i + 2), Term: term}, 1)
+		g.RecordCommit(&wal.RaftEntry{Index: uint64(i + 2), Term: term}, 1, "")
 	}
 	return g
 }
@@ -56,7 +56,7 @@ func TestGroupDetectsDivergence(t *testing.T) {
 		{"a newer term at a committed index diverges", 2, 2, false, true},
 	} {
 		g := groupWithTerms(1, 1, 2)
-		isFirst := g.RecordCommit(&wal.RaftEntry{Index: c.index, Term: c.term}, 2)
+		isFirst := g.RecordCommit(&wal.RaftEntry{Index: c.index, Term: c.term}, 2, "")
 		if isFirst != c.isFirst || (g.Divergence != "") != c.diverges {
 			t.Errorf("%s: first %t, divergence %q", c.rule, isFirst, g.Divergence)
 		}
@@ -79,7 +79,7 @@ func TestRestoredGroupAdoptsMostAdvancedReplica(t *testing.T) {
 	}
 	terms := []uint64{1, 2, 2, 2, 4, 5, 5, 5}
 	for i, term := range terms {
-		g.RecordCommit(&wal.RaftEntry{Index: uint64(i + 1), Term: term}, 1)
+		g.RecordCommit(&wal.RaftEntry{Index: uint64(i + 1), Term: term}, 1, "")
 	}
 	for i, term := range terms {
 		if !g.IsCommitted(&wal.RaftEntry{Index: uint64(i + 1), Term: term}) || g.Divergence != "" {

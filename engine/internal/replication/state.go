@@ -15,7 +15,7 @@ type stateMachine Replica
 
 // Apply applies a committed entry (rule Q3 in protocol.md).
 func (m *stateMachine) Apply(e *wal.RaftEntry, out *effect.List) {
-	if m.Group.RecordCommit(e, m.Raft.Node) || m.replacesLostEntry(e) {
+	if m.Group.RecordCommit(e, m.Raft.Node, out.Names) || m.replacesLostEntry(e) {
 		m.host.OnCommit(e)
 	}
 	switch rec := e.Record.(type) {

@@ -1,9 +1,6 @@
 package scheduler
 
 import (
-	"fmt"
-	"slices"
-
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/diagnose"
 	"conclave/engine/internal/node"
@@ -13,22 +10,24 @@ import (
 
 // Node returns the node with the given name.
 func (s *Scheduler) Node(name string) (*node.Node, error) {
-	for _, n := range s.World.Nodes[1:] {
-		if n.ID.String() == name && n.Membership != node.Removed {
-			return n, nil
-		}
+	if n := s.find(name); n != nil && n.Membership != node.Removed {
+		return n, nil
 	}
-	all := fmt.Sprintf("n1 to n%d", len(s.World.Nodes)-1)
-	if members := s.World.Members(); len(members) < len(s.World.Nodes)-1 {
-		all = members[0].ID.String()
+	all := "n1 to " + s.World.Nodes[len(s.World.Nodes)-1].Name()
+	members := s.World.Members()
+	if len(members) < len(s.World.Nodes)-1 || s.World.Shared.Names != "" {
+		all = members[0].Name()
 		for _, n := range members[1:] {
-			all += " " + n.ID.String()
+			all += " " + n.Name()
 		}
 	}
 	e := view.Errorf(view.ErrNoSuchNode, "there is no node %s: the cluster has %s.", name, all)
 	e.Node = name
 	return nil, e
 }
+
+// find returns the node with the given name, even if it has been removed, or nil.
+func (s *Scheduler) find(name string) *node.Node { return s.World.Nodes[s.World.NodeID(name)] }
 
 // CoordinatorNode returns the node that is to coordinate a transaction: the named one, or the first
 // running one that is not draining if name is "".
@@ -61,7 +60,7 @@ func (s *Scheduler) NextCoordinator(previous base.NodeID) string {
 	for i := range nodes {
 		n := nodes[(int(previous)+i)%len(nodes)]
 		if n.State == node.Up && n.Membership == node.Active && s.World.ReachesAnyRange(n.ID) {
-			return n.ID.String()
+			return n.Name()
 		}
 	}
 	return ""
@@ -69,17 +68,16 @@ func (s *Scheduler) NextCoordinator(previous base.NodeID) string {
 
 // IsRetired reports whether the named node is draining or has been removed.
 func (s *Scheduler) IsRetired(name string) bool {
-	return slices.ContainsFunc(s.World.Nodes[1:], func(n *node.Node) bool {
-		return n.Membership != node.Active && n.ID.String() == name
-	})
+	n := s.find(name)
+	return n != nil && n.Membership != node.Active
 }
 
 // DrainingError returns the error for an operation that would give a draining node new work (rule
 // N3 in protocol.md).
 func DrainingError(n *node.Node) error {
 	e := view.Errorf(view.ErrUnavailable, "%v is draining, and takes nothing new. Name another node.",
-		n.ID)
-	e.Node = n.ID.String()
+		n.Name())
+	e.Node = n.Name()
 	return e
 }
 

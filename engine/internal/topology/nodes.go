@@ -26,7 +26,7 @@ func AddNode(s *scheduler.Scheduler) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return n.ID.String(), nil
+	return n.Name(), nil
 }
 
 // PlaceOracle puts the timestamp oracle on a node.

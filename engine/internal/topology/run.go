@@ -82,28 +82,31 @@ func (r *run) checkRemovable() error {
 	}
 	switch replicas := w.Shared.Directory.Replicas; {
 	case remaining == 0 && w.Shared.Directory.FirstDataNode == firstSite:
-		return view.Errorf(view.ErrLimit, "%v is the last site. ADD NODE first.", n.ID)
+		return view.Errorf(view.ErrLimit, "%v is the last site. ADD NODE first.", n.Name())
 	case remaining == 0:
-		return view.Errorf(view.ErrLimit, "%v is the last node. ADD NODE first.", n.ID)
+		return view.Errorf(view.ErrLimit, "%v is the last node. ADD NODE first.", n.Name())
 	case remaining < replicas:
 		return view.Errorf(view.ErrLimit,
 			"each range needs %d nodes, and without %v there would be %d. ADD NODE first.",
-			replicas, n.ID, remaining)
+			replicas, n.Name(), remaining)
 	case w.Services.OracleNode == n.ID:
-		return view.Errorf(view.ErrBusy, "%v holds the oracle. PLACE ORACLE on another node first.", n.ID)
+		return view.Errorf(view.ErrBusy, "%v holds the oracle. PLACE ORACLE on another node first.",
+			n.Name())
 	case w.Services.DirectoryNode == n.ID:
 		return view.Errorf(view.ErrBusy,
-			"%v holds the directory. PLACE DIRECTORY on another node first.", n.ID)
+			"%v holds the directory. PLACE DIRECTORY on another node first.",
+			n.Name())
 	}
 	held := &r.placement.nodes[n.ID]
 	for _, id := range slices.Sorted(slices.Values(slices.Concat(held.led, held.followed))) {
 		if g := w.Group(id); g == nil && n.State != node.Up {
-			e := view.Errorf(view.ErrUnavailable, "%v is down, and has the only replica of %v.", n.ID, id)
-			return diagnose.Explain(w, e, repair.Down, repair.Need{Writers: diagnose.Names(n.ID)})
+			e := view.Errorf(view.ErrUnavailable, "%v is down, and has the only replica of %v.",
+				n.Name(), id)
+			return diagnose.Explain(w, e, repair.Down, repair.Need{Writers: w.Names(n.ID)})
 		} else if g != nil && w.Quorum(id) == nil {
 			e := view.Errorf(view.ErrUnavailable, "%v has no quorum among its replicas on %s.",
-				id, base.JoinNames(g.Members.Voters...))
-			return diagnose.Explain(w, e, repair.Down, repair.Need{Ranges: diagnose.Names(id)})
+				id, w.JoinNames(g.Members.Voters...))
+			return diagnose.Explain(w, e, repair.Down, repair.Need{Ranges: diagnose.RangeNames(id)})
 		}
 	}
 	if held.replicas() > 0 {
@@ -175,7 +178,8 @@ func (r *run) AdminOpEnded(op *node.AdminOp) {
 		return
 	case s.id != 0:
 		r.reporter.AddStep(view.RebalanceStep{
-			Range: s.id.String(), Action: s.action, Source: s.source.String(), Target: s.target.String(),
+			Range: s.id.String(), Action: s.action,
+			Source: r.sched.World.Name(s.source), Target: r.sched.World.Name(s.target),
 		})
 	}
 	r.advance()
@@ -202,7 +206,7 @@ func (r *run) next() (*node.AdminOp, error) {
 	r.transfers++
 	if r.transfers > 4*len(r.placement.ranges) {
 		e := view.Errorf(view.ErrUnavailable, "elections keep undoing the leadership transfers.")
-		need := repair.Need{Nodes: diagnose.Names(s.target), Ranges: diagnose.Names(s.id)}
+		need := repair.Need{Nodes: r.sched.World.Names(s.target), Ranges: diagnose.RangeNames(s.id)}
 		need.HasTimedOut = true
 		need.Writers = need.Nodes
 		return nil, diagnose.Explain(r.sched.World, e, repair.None, need)
@@ -244,18 +248,18 @@ func (r *run) noTargetError(id base.RangeID) error {
 	var candidates []string
 	for _, n := range r.sched.World.Members() {
 		if n.AcceptsReplicas() && !slices.Contains(r.placement.ranges[id].holders, n.ID) {
-			candidates = append(candidates, n.ID.String())
+			candidates = append(candidates, n.Name())
 		}
 	}
 	e := view.Errorf(view.ErrUnavailable,
-		"no running node can take the replica of %v from %v.", id, r.leaving.ID)
+		"no running node can take the replica of %v from %v.", id, r.leaving.Name())
 	return diagnose.ExplainForAny(r.sched.World, e, candidates, "ADD NODE")
 }
 
 func (r *run) move(s step) (*node.AdminOp, error) {
 	r.current = s
 	firstKey := r.sched.World.Shared.Directory.ByID(s.id).Span.Lo
-	return fault.Move(r.sched, firstKey, s.source.String(), s.target.String())
+	return fault.Move(r.sched, firstKey, r.sched.World.Name(s.source), r.sched.World.Name(s.target))
 }
 
 // awaitMove returns an operation that waits for a move which something else has started, such as a
@@ -276,10 +280,11 @@ func (r *run) finishRemoval(op *node.AdminOp) {
 		r.advance()
 	case r.isMoveTarget(n.ID):
 		r.end(view.Errorf(view.ErrBusy,
-			"a MOVE to %v is in progress. Let it end, and repeat REMOVE NODE.", n.ID))
+			"a MOVE to %v is in progress. Let it end, and repeat REMOVE NODE.", n.Name()))
 	case source != nil:
-		e := view.Errorf(view.ErrBusy, "%v crashed while it split a range onto %v.", source.ID, n.ID)
-		need := repair.Need{Nodes: diagnose.Names(source.ID)}
+		e := view.Errorf(view.ErrBusy, "%v crashed while it split a range onto %v.",
+			source.Name(), n.Name())
+		need := repair.Need{Nodes: r.sched.World.Names(source.ID)}
 		r.end(diagnose.Explain(r.sched.World, e, repair.Down, need))
 	default:
 		r.end(n.Remove())
@@ -298,7 +303,7 @@ func (r *run) isMoveTarget(id base.NodeID) bool {
 func busyError(w *node.World, n *node.Node) error {
 	id := n.BlockingTxn()
 	t := n.Coordinator(id)
-	need := repair.Need{Coordinator: n.ID.String()}
+	need := repair.Need{Coordinator: n.Name()}
 	why := "which is still open. Let it end, and repeat REMOVE NODE"
 	switch {
 	case t == nil:
@@ -308,11 +313,11 @@ func busyError(w *node.World, n *node.Node) error {
 			". COMMIT PREPARED or ROLLBACK PREPARED it, and repeat REMOVE NODE"
 	case t.IsRetransmitting():
 		why = "whose participants have not all answered"
-		need.Ranges = diagnose.Names(t.Unanswered()...)
+		need.Ranges = diagnose.RangeNames(t.Unanswered()...)
 		need.HasTimedOut = true
 	}
-	e := view.Errorf(view.ErrBusy, "%v is draining, but coordinates %v, %s.", n.ID, id, why)
-	e.Node = n.ID.String()
+	e := view.Errorf(view.ErrBusy, "%v is draining, but coordinates %v, %s.", n.Name(), id, why)
+	e.Node = n.Name()
 	e.Other = uint64(id)
 	return diagnose.Explain(w, e, repair.Down, need)
 }

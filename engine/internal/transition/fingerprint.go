@@ -49,7 +49,8 @@ func (f *Fingerprinter) Fingerprint(s *State) view.Fingerprint {
 	abstract := s.World.Reductions.On
 	f.canon.SetAbstract(abstract)
 	f.canon.Reset(rename, starts)
-	s.World.EncodeState(&f.canon, func(n base.NodeID) bool { return s.MayCrash(n.String()) }, rename)
+	mayCrash := func(n base.NodeID) bool { return s.MayCrash(s.World.Name(n)) }
+	s.World.EncodeState(&f.canon, mayCrash, rename)
 	f.canon.AddRaw(func(b []byte) []byte { return s.Clients(b, rename) })
 	f.Omitted = 0
 	if abstract {

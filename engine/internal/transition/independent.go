@@ -30,7 +30,7 @@ func Independent(s *scheduler.Scheduler, p *view.PendingInput, yield func(view.T
 	future := toFuture(s, p)
 	for _, e := range s.World.Sim.PendingIn(make([]*sim.Event, 2*base.SmallTable)) {
 		obsolete := e.Kind == sim.Deliver && s.World.IsObsolete(e.To, e.Msg)
-		if !obsolete && s.World.Independent(e, future) && !yield(moveOf(e)) {
+		if !obsolete && s.World.Independent(e, future) && !yield(moveOf(s, e)) {
 			return
 		}
 	}

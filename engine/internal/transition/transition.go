@@ -28,23 +28,24 @@ func List(s *scheduler.Scheduler) []view.Transition {
 			continue
 		}
 		// duplicates of a message are one transition
-		if m := moveOf(e); !slices.Contains(moves, m) {
+		if m := moveOf(s, e); !slices.Contains(moves, m) {
 			moves = append(slices.Grow(moves, len(pending)-len(moves)), m)
 		}
 	}
 	for _, t := range s.World.EnabledTimers() {
 		moves = append(moves, view.Transition{
-			Kind: view.TransitionTimer, Node: t.Node.String(), Timer: t.Timeout.String(), Txn: uint64(t.Txn),
+			Kind: view.TransitionTimer, Node: s.World.Name(t.Node), Timer: t.Timeout.String(),
+			Txn: uint64(t.Txn),
 		})
 	}
 	return moves
 }
 
-func moveOf(e *sim.Event) view.Transition {
+func moveOf(s *scheduler.Scheduler, e *sim.Event) view.Transition {
 	if e.Kind == sim.Deliver {
 		return view.Transition{Kind: view.TransitionDeliver, Message: e.ID}
 	}
-	return view.Transition{Kind: view.TransitionStep, Node: e.To.String()}
+	return view.Transition{Kind: view.TransitionStep, Node: s.World.Name(e.To)}
 }
 
 // Apply takes the transition m.
@@ -79,14 +80,14 @@ func RunImmediate(
 		if first == nil {
 			first = s.World.Sim.Find(func(e *sim.Event) bool {
 				return e.Kind == sim.SyncEnd && (s.World.Shared.Settings.Replicated ||
-					!mayCrash(e.To.String()) && s.World.Nodes[e.To].Idle())
+					!mayCrash(s.World.Name(e.To)) && s.World.Nodes[e.To].Idle())
 			})
 		}
 		if first == nil {
 			return applied
 		}
 		e, _ := s.World.Sim.Take(first.Seq)
-		applied = append(applied, moveOf(&e))
+		applied = append(applied, moveOf(s, &e))
 		s.Fire(e)
 	}
 }
@@ -140,7 +141,7 @@ func OnPoint(s *scheduler.Scheduler, fn func(node, point string, externalEffects
 	s.World.OnPoint = nil
 	if fn != nil {
 		s.World.OnPoint = func(n base.NodeID, p crashpoint.ID) {
-			fn(n.String(), p.String(), ExternalEffects(s))
+			fn(s.World.Name(n), p.String(), ExternalEffects(s))
 		}
 	}
 }

@@ -38,6 +38,8 @@ type Obstacle struct {
 	Node string
 	// Peer is the node to which a faulty link leads from Node.
 	Peer string
+	// NodeNumber is the number of Node, if the obstacle is on that node alone. It orders the nodes.
+	NodeNumber int
 	// Range is the range that Node has lost, or that lacks a leader.
 	Range string
 	// Nanoseconds is the election timeout that would end EndlessElections, or the time that a
@@ -122,12 +124,12 @@ func (p Plan) IsOnlyRecovery() bool {
 // Nodes returns the nodes that have an obstacle of one of some kinds, in the order of their
 // numbers.
 func (p Plan) Nodes(kinds ...Kind) (nodes []string) {
-	for _, o := range p {
+	byNumber := func(a, b Obstacle) int { return cmp.Compare(a.NodeNumber, b.NodeNumber) }
+	for _, o := range slices.SortedStableFunc(slices.Values(p), byNumber) {
 		if slices.Contains(kinds, o.Kind) {
 			nodes = append(nodes, o.Node)
 		}
 	}
-	slices.SortFunc(nodes, func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) })
 	return nodes
 }
 

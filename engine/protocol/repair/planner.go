@@ -48,8 +48,10 @@ type Cluster interface {
 	ActiveNodes() []string
 }
 
-// Node is the state of a node. It is zero for a healthy one.
+// Node is the state of a node. Only its number is set if it is healthy.
 type Node struct {
+	Number int
+
 	IsDown, IsRemoved bool
 	// IsCorrupt means that the node is down, and that recovery refuses its log.
 	IsCorrupt bool
@@ -246,15 +248,15 @@ func (p *planner) atNode(name string, use diskUse) (obstacles Plan) {
 	case n.IsCorrupt:
 		return Plan{{Kind: CorruptLog, Node: name, LSN: n.CorruptLSN}}
 	case n.IsDown:
-		obstacles = Plan{{Kind: Down, Node: name}}
+		obstacles = Plan{{Kind: Down, Node: name, NodeNumber: n.Number}}
 		// A restart logs a record.
 		use = max(use, syncs)
 	}
 	if n.HasFailingDisk && use >= syncs {
-		obstacles = append(obstacles, Obstacle{Kind: FailingDisk, Node: name})
+		obstacles = append(obstacles, Obstacle{Kind: FailingDisk, Node: name, NodeNumber: n.Number})
 	}
 	if n.HasFullDisk && (use == writes || n.HasUsedReserve) {
-		obstacles = append(obstacles, Obstacle{Kind: FullDisk, Node: name})
+		obstacles = append(obstacles, Obstacle{Kind: FullDisk, Node: name, NodeNumber: n.Number})
 	}
 	return obstacles
 }
