@@ -17,6 +17,7 @@ import (
 	"conclave/engine/internal/vfs"
 	"conclave/engine/internal/wal"
 	"conclave/engine/protocol"
+	"conclave/engine/view"
 )
 
 // MaxNodes is the largest number of nodes in a cluster.
@@ -54,6 +55,9 @@ func clientsOf(c *Cluster) *client.Clients    { return &stateOf(c).clients }
 // has a newer format (ErrUnsupported), is damaged (ErrCorrupt), or holds something other than the
 // cluster that the options describe (ErrLimit). An I/O error is ErrUnavailable.
 func New(o Options) (*Cluster, error) {
+	if o.Dir != "" && o.Names != "" {
+		return nil, view.Errorf(view.ErrUnsupported, "a data folder cannot keep the names of nodes.")
+	}
 	if o.Dir != "" {
 		return open(o, vfs.OS, false)
 	}
@@ -69,7 +73,7 @@ func start(o Options, s *clusterState) (c *Cluster, err error) {
 	shape, dir := s.shape, s.dir
 	s.settings, c = o.Settings.base(o.KeepVersions, shape.Replicas), &Cluster{s}
 	s.recovered = dir != nil && dir.Stored != nil
-	shared := effect.Shared{Settings: &s.settings, Ages: base.Ages{}}
+	shared := effect.Shared{Settings: &s.settings, Ages: base.Ages{}, Names: o.Names}
 	var initial []*wal.Committed
 	switch {
 	case s.recovered:

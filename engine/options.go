@@ -10,6 +10,7 @@ import (
 	"conclave/engine/internal/datadir"
 	"conclave/engine/internal/ranges"
 	"conclave/engine/protocol"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/protocol/timestamp"
 )
 
@@ -52,6 +53,10 @@ type Options struct {
 	OneRange bool
 	// Replicas is the size of each range's Raft group. It must be odd and at most Nodes; 0 means 1.
 	Replicas int
+
+	// Names gives nodes other names than n1, n2 and so on. The cluster returns those names, and
+	// accepts both. It excludes Dir.
+	Names nodename.Table
 
 	Settings Settings
 	// Trace is the number of events kept for Cluster.Trace. 0 disables tracing, at no cost.
@@ -154,7 +159,8 @@ func (o *Options) shape() (datadir.Shape, error) {
 		shape.Splits = nil
 	}
 	if err == nil {
-		err = cmp.Or(o.checkReplicas(shape.Nodes), o.Settings.check(o.Replicas))
+		err = cmp.Or(o.checkNames(shape.Nodes), o.checkReplicas(shape.Nodes),
+			o.Settings.check(o.Replicas))
 	}
 	return shape, err
 }
@@ -188,6 +194,18 @@ func (o *Options) splits() ([]string, error) {
 		}
 	}
 	return o.Splits, nil
+}
+
+func (o *Options) checkNames(nodes int) error {
+	if n := o.Names.Len(); n > nodes {
+		return clienterr.Limitf("node %d has a name, but the cluster ends with node %d.", n, nodes)
+	}
+	for number := 1; number <= nodes; number++ {
+		if name := o.Names.Name(number); o.Names.Number(name) != number {
+			return clienterr.Limitf("two nodes are called %s.", name)
+		}
+	}
+	return nil
 }
 
 func (o *Options) checkReplicas(nodes int) error {

@@ -38,7 +38,7 @@ func (t Tooling) DataNodes() []string {
 	if stateOf(t.cluster).sites == nil {
 		return nodes
 	}
-	return slices.DeleteFunc(nodes, func(name string) bool { return name == "n1" })
+	return slices.DeleteFunc(nodes, func(name string) bool { return name == t.Names().Name(1) })
 }
 
 // BeginAs is like Cluster.Begin. In a cluster of sites, a first attempt gets the given ID if that

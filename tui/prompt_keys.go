@@ -97,13 +97,14 @@ func (p *promptLine) revisitMode() mode {
 func (p *promptLine) lineInFlightMode() mode {
 	m, status := p.m, &p.m.status
 	isPlaying := m.playback.state == linePlaying
+	first := m.scene.Names.Name(1)
 	return mode{
 		name: "while a statement plays", isOff: !m.hasLineInFlight(), hidesLowerHints: true,
 		bindings: []binding{
 			{keys: "space", cmd: m.togglePause,
 				hint: ifElse(isPlaying, "pause", "resume"), help: "pause or resume"},
 			helpRow("ctrl-s", "pause while typing"),
-			helpRow("KILL n1", "in a pause: crash n1"),
+			helpRow("KILL "+first, "in a pause: crash "+first),
 			{keys: "left", cmd: m.stepLineBack, label: "← →",
 				hint: onlyIf(!isPlaying && status.CanGoBack, "one step"),
 				help: "step back, forward"},

@@ -321,7 +321,7 @@ func (k *singleKeys) selectionMode() mode {
 			help: "open log or details"},
 	}
 	for _, digit := range "123456789" {
-		selectNode := func() { m.selectNodeNamed("n" + string(digit)) }
+		selectNode := func() { m.selectNodeNamed(m.scene.Names.Name(int(digit - '0'))) }
 		bindings = append(bindings, binding{keys: string(digit), do: selectNode})
 	}
 	return mode{name: "nodes and faults", bindings: bindings}

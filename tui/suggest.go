@@ -65,11 +65,11 @@ func suggestCommit(sess *session.Sessions) (f firstCommit) {
 	case protocolName == protocol.ThreePhase.String():
 		then = "The other nodes then commit without it. Restart it with "
 	}
-	// n1 is the default coordinator of every session.
+	coordinator := c.Tooling().Names().Name(1) // the default of every session
 	f.invitation = []screen.Invitation{
 		{Key: "tab", Text: " types this, enter plays it: ", Statement: f.line},
-		{Text: pause, Statement: "KILL n1"},
-		{Text: then, Statement: "RECOVER n1"},
+		{Text: pause, Statement: "KILL " + coordinator},
+		{Text: then, Statement: "RECOVER " + coordinator},
 	}
 	// A data folder's cluster cannot be replaced.
 	if !hasSites && sess.Tooling().DataDir() == "" {

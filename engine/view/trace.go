@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/protocol/nodename"
 )
 
 // Trace is an event of the trace: a row of TRACE, with its content as typed data.
@@ -30,6 +31,9 @@ type Trace struct {
 	Forced  bool   // the event appends a record that is forced (see Record)
 
 	Payload Payload
+
+	// Names has the names of the nodes of the cluster, and so gives their order.
+	Names nodename.Table
 
 	// A full trace drops the rounds that a waiting cluster repeats, which leaves gaps in Seq. Repeats
 	// counts the dropped events that repeated this one, and RepeatedUntil is the time of the last.

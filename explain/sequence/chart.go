@@ -1,13 +1,12 @@
 package sequence
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"conclave/engine"
 	"conclave/engine/protocol"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
 	"conclave/explain/why"
@@ -26,7 +25,8 @@ type Chart struct {
 	Coordinator  string // "" if the trace does not show it
 	Participants []string
 
-	Nodes         []string // that have a lifeline, in order
+	Names         nodename.Table // of all nodes of the cluster
+	Nodes         []string       // that have a lifeline, in order
 	IsDownAtStart map[string]bool
 	Events        []Event // by Seq
 	Doubts        []Doubt
@@ -102,7 +102,7 @@ func Of(trace []engine.TraceView, nodes []string, txn uint64, name func(txn uint
 	col := collect(trace, txn, name)
 	c := &Chart{
 		Txn: txn, Name: name(txn), Coordinator: col.model.Coordinator.Node,
-		IsDownAtStart: col.downAtStart, Events: col.visibleEvents(),
+		Names: col.model.Names, IsDownAtStart: col.downAtStart, Events: col.visibleEvents(),
 	}
 	if len(c.Events) == 0 {
 		return c
@@ -130,7 +130,7 @@ func participantNodes(t *txntrace.Txn) (nodes []string) {
 			nodes = append(nodes, lastAsked(t, p))
 		}
 	}
-	slices.SortFunc(nodes, CompareNodes)
+	slices.SortFunc(nodes, t.Names.Compare)
 	return slices.Compact(nodes)
 }
 
@@ -144,9 +144,6 @@ func lastAsked(t *txntrace.Txn, p *txntrace.Participant) string {
 	}
 	return p.Node
 }
-
-// CompareNodes orders n9 before n10.
-func CompareNodes(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) }
 
 // nodesOf returns the given nodes and the ends of the events, which may include Client and "".
 func nodesOf(events []Event, nodes ...string) map[string]bool {
@@ -164,7 +161,7 @@ func nodesOf(events []Event, nodes ...string) map[string]bool {
 // addNodes gives a lifeline to each involved node, and returns the other nodes.
 func (c *Chart) addNodes(nodes []string, isInvolved map[string]bool) (others []string) {
 	for name := range isInvolved { // a node may have left the cluster since
-		at, found := slices.BinarySearchFunc(nodes, name, CompareNodes)
+		at, found := slices.BinarySearchFunc(nodes, name, c.Names.Compare)
 		if !found && name != "" && name != Client {
 			nodes = slices.Insert(slices.Clip(nodes), at, name)
 		}

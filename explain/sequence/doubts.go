@@ -31,7 +31,7 @@ func (col *collector) doubts() (doubts []Doubt) {
 			changes[f.Event.Node] = append(changes[f.Event.Node], f.Event.Seq)
 		}
 	}
-	for _, node := range slices.Sorted(maps.Keys(changes)) {
+	for _, node := range slices.SortedFunc(maps.Keys(changes), col.model.Names.Compare) {
 		slices.Sort(changes[node])
 		wasInDoubt := false
 		for _, seq := range changes[node] {

@@ -9,7 +9,9 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/protocol"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/view"
+	"conclave/explain/txntrace"
 	"conclave/util/text/kvtext"
 	"conclave/util/text/phrase"
 )
@@ -28,7 +30,8 @@ const (
 // include a lost or rejected AppendEntries, or a snapshot. Heartbeats are not drawn.
 func OfRange(trace []engine.TraceView, nodes []string, group string) []*Chart {
 	c := &rangeCollector{
-		group: group, nodes: nodes, down: map[string]bool{}, logs: map[string][]loggedEntry{},
+		group: group, nodes: nodes, names: txntrace.NamesOf(trace),
+		down: map[string]bool{}, logs: map[string][]loggedEntry{},
 	}
 	c.startDraft()
 	for i := range trace {
@@ -42,6 +45,7 @@ func OfRange(trace []engine.TraceView, nodes []string, group string) []*Chart {
 type rangeCollector struct {
 	group  string
 	nodes  []string
+	names  nodename.Table
 	down   map[string]bool
 	logs   map[string][]loggedEntry // the entries that each node has appended and still holds
 	charts []*Chart
@@ -249,7 +253,9 @@ func (c *rangeCollector) finishDraft() {
 	if !d.isWorthDrawing {
 		return
 	}
-	chart := &Chart{Name: c.group, Summary: cmp.Or(d.summary, "log replication"), IsDownAtStart: d.downBefore}
+	chart := &Chart{
+		Name: c.group, Summary: cmp.Or(d.summary, "log replication"), Names: c.names, IsDownAtStart: d.downBefore,
+	}
 	for _, e := range d.events {
 		chart.Events = append(chart.Events, *e)
 	}

@@ -8,6 +8,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/operation"
 	"conclave/engine/protocol"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/view"
 )
 
@@ -16,6 +17,7 @@ type Txn struct {
 	ID      uint64
 	Cluster *engine.Cluster    // nil if there is only a trace
 	Trace   []engine.TraceView // from which the model was read
+	Names   nodename.Table     // of the nodes; it also orders them
 
 	Events    []*Event // the transaction's own, except those of Raft
 	HasBegun  bool     // the trace has its first event
@@ -173,6 +175,7 @@ type node struct {
 func Of(c *engine.Cluster, txn uint64) *Txn {
 	t := Read(c.Tooling().TxnEvents(txn), txn)
 	t.Cluster = c
+	t.Names = c.Tooling().Names()
 	t.replicaStates = map[Actor]engine.ReplicaView{}
 	for _, g := range c.Groups() {
 		for _, replica := range g.Copies {
@@ -203,6 +206,7 @@ func Read(trace []engine.TraceView, txn uint64) *Txn {
 	t := &Txn{
 		ID:            txn,
 		Trace:         trace,
+		Names:         NamesOf(trace),
 		ByRange:       map[string]*Participant{},
 		nodes:         map[string]*node{},
 		MessageByID:   map[uint64]*Message{},
@@ -218,6 +222,14 @@ func Read(trace []engine.TraceView, txn uint64) *Txn {
 	}
 	t.Ending = t.findEnding()
 	return t
+}
+
+// NamesOf returns the names of the nodes of a trace's cluster.
+func NamesOf(trace []engine.TraceView) nodename.Table {
+	if len(trace) == 0 {
+		return ""
+	}
+	return trace[0].Names
 }
 
 func (t *Txn) node(name string) *node {

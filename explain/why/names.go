@@ -1,7 +1,6 @@
 package why
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -66,20 +65,17 @@ func (w *writer) nodeNames(actors []txntrace.Actor) (names []string) {
 			rangesOf[a.Node] = append(rangesOf[a.Node], a.Range)
 		}
 	}
-	for _, node := range nodesOf(actors) {
+	for _, node := range slices.SortedFunc(slices.Values(nodesOf(actors)), w.Names.Compare) {
 		ranges := rangesOf[node]
 		hasOtherVoters := len(ranges) < w.CountVoters(node)
 		if len(ranges) > 0 && len(ranges) <= maxRanges && hasOtherVoters {
-			slices.SortFunc(ranges, compareNames)
+			slices.SortFunc(ranges, w.Names.Compare)
 			node += " (" + strings.Join(ranges, ", ") + ")"
 		}
 		names = append(names, node)
 	}
 	return names
 }
-
-// compareNames orders n2 before n10.
-func compareNames(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) }
 
 // shortList joins names, as in "n1 and n2" or, above maxNames, "n1, n2, n3 and 12 more".
 func shortList(names []string) string {
@@ -105,6 +101,12 @@ func (w *writer) quote(key string) string {
 		w.keys = keyfit.Lazy(func() []string { return txntrace.KeysOf(w.Trace, kvtext.Quote) })
 	}
 	return w.keys.Fit(kvtext.Quote(key), keyfit.Width)
+}
+
+// beginsWithNode reports whether the text of a clause begins with the name of its subject, which may be a
+// word such as "a".
+func (w *writer) beginsWithNode(text string, c *clause) bool {
+	return c.opening == "" && len(c.who) > 0 && strings.HasPrefix(text, w.names(c.who)+" ")
 }
 
 // capitalize capitalizes a sentence that begins with one of a few known words. Any other first word may be

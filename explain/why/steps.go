@@ -191,12 +191,14 @@ func overlaps[T comparable](a, b []T) bool {
 	return slices.ContainsFunc(a, func(item T) bool { return slices.Contains(b, item) })
 }
 
+// nodesOf returns the distinct nodes of some actors.
 func nodesOf(actors []txntrace.Actor) (nodes []string) {
 	for _, a := range actors {
-		nodes = append(nodes, a.Node)
+		if !slices.Contains(nodes, a.Node) {
+			nodes = append(nodes, a.Node)
+		}
 	}
-	slices.SortFunc(nodes, compareNames)
-	return slices.Compact(nodes)
+	return nodes
 }
 
 func isSameSet(a, b []txntrace.Actor) bool {
@@ -217,7 +219,9 @@ func (w *writer) join(clauses []*clause) (steps []Step) {
 		if c := clauses[start]; start > 0 && c.opening == "" && c.isLaterThan(clauses[start-1]) {
 			step.Text = c.describeTime() + " " + step.Text
 		}
-		step.Text = capitalize(step.Text)
+		if !w.beginsWithNode(step.Text, clauses[start]) {
+			step.Text = capitalize(step.Text)
+		}
 		for _, c := range clauses[start:end] {
 			step.Events = union(step.Events, c.events)
 			step.OfOther = cmp.Or(step.OfOther, c.ofOther)

@@ -118,7 +118,7 @@ func (e *explanation) placesOf(participants []*txntrace.Participant) (places []s
 			places = append(places, p.Node)
 		}
 	}
-	slices.Sort(places)
+	slices.SortFunc(places, e.nodeNames().Compare)
 	return slices.Compact(places)
 }
 

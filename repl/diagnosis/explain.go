@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
 	"conclave/explain/txnname"
@@ -200,6 +201,14 @@ func (e *explanation) modelOf(txn uint64) *txntrace.Txn {
 		e.models[txn].AreErrorsHandled = txn == e.TxnWithoutError
 	}
 	return e.models[txn]
+}
+
+// nodeNames returns the names of the nodes, which also give their order.
+func (e *explanation) nodeNames() nodename.Table {
+	if c, isEngine := e.Cluster.(*engine.Cluster); isEngine {
+		return c.Tooling().Names()
+	}
+	return txntrace.NamesOf(e.Cluster.Trace(1))
 }
 
 func (e *explanation) readModel(txn uint64) *txntrace.Txn {

@@ -43,7 +43,9 @@ func (e *explanation) addObstacle(clause string, plan repair.Plan) {
 // crashes and partitions.
 type viewedCluster struct{ *explanation }
 
-func (c viewedCluster) Node(name string) repair.Node { return repair.Node{IsDown: !c.isUp(name)} }
+func (c viewedCluster) Node(name string) repair.Node {
+	return repair.Node{Number: c.nodeNames().Number(name), IsDown: !c.isUp(name)}
+}
 
 func (c viewedCluster) ActiveNodes() []string { return c.Cluster.LiveNodes() }
 
@@ -181,7 +183,7 @@ func (e *explanation) describeRetry(need repair.Need) string {
 	if silent == nil {
 		return "lets a retry go on"
 	}
-	slices.Sort(silent)
+	slices.SortFunc(silent, e.nodeNames().Compare)
 	return "lets a retry get a reply from " + phrase.And(slices.Compact(silent))
 }
 

@@ -4,6 +4,8 @@ import (
 	"math"
 	"strconv"
 	"time"
+
+	"conclave/engine/protocol/nodename"
 )
 
 // Each statement is a struct with one field per argument. Field tags guide the parser (grammar.go):
@@ -100,8 +102,12 @@ func (d Dur) String() string {
 // NO_SUCH_NODE when the statement runs.
 type NodeID int
 
-// String returns the name of the node, such as "n2".
-func (n NodeID) String() string { return "n" + strconv.Itoa(int(n)) }
+// Name returns the name of the node in a cluster with the given names.
+func (n NodeID) Name(names nodename.Table) string { return names.Name(int(n)) }
+
+// String returns the default name of the node, such as "n2", which every cluster accepts. Show
+// users the result of Name instead.
+func (n NodeID) String() string { return n.Name("") }
 
 // TxnID is a transaction number: 4 for T4. It saturates on overflow.
 type TxnID uint64

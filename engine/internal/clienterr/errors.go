@@ -83,16 +83,18 @@ func (b Builder) AlreadyFailed() error {
 
 // CoordinatorLost returns the error for a transaction that was aborted by its coordinator's crash.
 func (b Builder) CoordinatorLost() error {
-	e := b.errorf(view.ErrUnavailable, "%v is lost: its coordinator %v crashed.", b.Txn, b.Node)
-	e.Node = b.Node.String()
+	e := b.errorf(view.ErrUnavailable, "%v is lost: its coordinator %v crashed.",
+		b.Txn, b.World.Name(b.Node))
+	e.Node = b.World.Name(b.Node)
 	return node.ExplainOutage(b.World, e)
 }
 
 // OutcomeUnknown returns the error for a COMMIT whose coordinator crashed before it replied.
 func (b Builder) OutcomeUnknown() error {
 	e := b.errorf(view.ErrOutcomeUnknown,
-		"%v crashed before reporting the outcome of %v: it may have committed.", b.Node, b.Txn)
-	e.Node = b.Node.String()
+		"%v crashed before reporting the outcome of %v: it may have committed.",
+		b.World.Name(b.Node), b.Txn)
+	e.Node = b.World.Name(b.Node)
 	return node.ExplainOutage(b.World, e)
 }
 
@@ -163,7 +165,7 @@ func (b Builder) nodeOf(key string) string {
 	if key == "" {
 		return ""
 	}
-	return b.World.Shared.Directory.Locate(key).Node.String()
+	return b.World.Name(b.World.Shared.Directory.Locate(key).Node)
 }
 
 // FromReason converts a protocol failure into a client error.
@@ -197,7 +199,7 @@ func (b Builder) Symptom(reason msg.Reason) (e *view.Error, stated repair.Kind) 
 	case reason.Code != msg.OutcomeUnknown && b.World.Nodes[b.Node].NeedsDirectory(reason.Range):
 		reason.Node = b.World.Services.DirectoryNode
 		b.setMessage(e, "%v has no working route to %v, and cannot reach the directory on %v.",
-			b.Node, reason.Range, reason.Node)
+			b.World.Name(b.Node), reason.Range, b.World.Name(reason.Node))
 		stated = repair.None
 	case b.World.Shared.Settings.Replicated:
 		stated = b.setRangeTimeout(e, reason)
@@ -209,7 +211,7 @@ func (b Builder) Symptom(reason msg.Reason) (e *view.Error, stated repair.Kind) 
 	}
 	e.Key, e.Other = reason.Key, uint64(reason.Txn)
 	if reason.Node != 0 {
-		e.Node = reason.Node.String()
+		e.Node = b.World.Name(reason.Node)
 	} else {
 		e.Node = b.nodeOf(reason.Key)
 	}
@@ -267,7 +269,7 @@ func (b Builder) describeReason(reason msg.Reason) *base.Sentence {
 	case msg.LockTimeout:
 		return base.Sentencef("%v holds %s, and the lock-timeout has expired.", reason.Txn, reason.Key)
 	case msg.AbortedByPeer:
-		return describeAbortByPeer(id, reason)
+		return b.describeAbortByPeer(id, reason)
 	case msg.Uncertain:
 		return base.Sentencef("%v: %s is uncertain. %v wrote it %v, after %v's snapshot %v, but "+
 			"within max-offset, so it may have committed before %v began.",
@@ -276,11 +278,11 @@ func (b Builder) describeReason(reason msg.Reason) *base.Sentence {
 		return base.Sentencef("%v aborted: its locks outlived lock-ttl, and another transaction rolled "+
 			"back its primary.", id)
 	case msg.NoTimestamp:
-		return base.Sentencef("%v got no timestamp from the oracle on %v.", id, reason.Node)
+		return base.Sentencef("%v got no timestamp from the oracle on %v.", id, b.World.Name(reason.Node))
 	case msg.RangeSplit:
 		if reason.Node != 0 { // X3
 			return base.Sentencef("%v followed a stale route to %v, which is down. The route is now "+
-				"corrected: run the transaction again.", id, reason.Node)
+				"corrected: run the transaction again.", id, b.World.Name(reason.Node))
 		}
 		return base.Sentencef("a range was split during the vote on %v.", id)
 	case msg.BelowWatermark:
@@ -289,17 +291,17 @@ func (b Builder) describeReason(reason msg.Reason) *base.Sentence {
 		return b.describeRefusal(reason)
 	case msg.HeuristicAbort:
 		return base.Sentencef("%v: %v voted no, because RESOLVE had aborted it there.",
-			b.describeEnd(), reason.Node)
+			b.describeEnd(), b.World.Name(reason.Node))
 	case msg.TooManyParticipants:
 		return base.Sentencef("%v aborted: it has keys in more than %d ranges, the limit of three-phase "+
 			"commit. Divide it, or SET protocol two-phase.", id, protocol.MaxParticipants)
 	case msg.Refused:
-		return base.Sentencef("%v is down.", reason.Node)
+		return base.Sentencef("%v is down.", b.World.Name(reason.Node))
 	case msg.Timeout:
-		return base.Sentencef("%v did not reply in time.", reason.Node)
+		return base.Sentencef("%v did not reply in time.", b.World.Name(reason.Node))
 	case msg.OutcomeUnknown:
 		return base.Sentencef("%v did not report the outcome of %v: it may have committed.",
-			reason.Node, id)
+			b.World.Name(reason.Node), id)
 	}
 	return describeStatementFailure(id, reason)
 }
@@ -324,13 +326,15 @@ func (b Builder) describeRefusal(reason msg.Reason) *base.Sentence {
 		refusal = "refused to commit"
 	}
 	if reason.Code == msg.DiskFull {
-		return base.Sentencef("the disk of %v is full: it cannot %s %v.", reason.Node, request, b.Txn)
+		return base.Sentencef("the disk of %v is full: it cannot %s %v.",
+			b.World.Name(reason.Node), request, b.Txn)
 	}
 	if text := reason.NoVoteReason(); text != "" {
-		return base.Sentencef("%v: %v %s (%q).", b.describeEnd(), reason.Node, refusal, text)
+		return base.Sentencef("%v: %v %s (%q).",
+			b.describeEnd(), b.World.Name(reason.Node), refusal, text)
 	}
 	return base.Sentencef("%v: %v %s, because of VOTE %[2]v NO.",
-		b.describeEnd(), reason.Node, refusal)
+		b.describeEnd(), b.World.Name(reason.Node), refusal)
 }
 
 // whyLockLost names the move that has cost the transaction its lock on key, or else the causes that
@@ -372,10 +376,10 @@ func describeStatementFailure(id base.TxnID, reason msg.Reason) *base.Sentence {
 	return base.Sentencef("%v: %v.", id, reason.Code)
 }
 
-func describeAbortByPeer(id base.TxnID, reason msg.Reason) *base.Sentence {
+func (b Builder) describeAbortByPeer(id base.TxnID, reason msg.Reason) *base.Sentence {
 	if reason.Node != 0 { // three-phase commit (rule H3)
 		return base.Sentencef("%v aborted %v: it presumed that the coordinator had failed.",
-			reason.Node, id)
+			b.World.Name(reason.Node), id)
 	}
 	return base.Sentencef(
 		"another participant inquired about %v before all had prepared, which aborted it.", id)

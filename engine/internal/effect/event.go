@@ -10,6 +10,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/wal"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/view"
 )
 
@@ -32,6 +33,8 @@ type Event struct {
 	IsAbridged bool
 	// Payload has the recorded data that no other field has. Package inspect completes it.
 	Payload view.Payload
+	// Names has the names of the nodes of the event's cluster.
+	Names nodename.Table
 
 	Repeats       int // see view.Trace
 	RepeatedUntil base.Time
@@ -51,9 +54,9 @@ func (e *Event) Details() base.Facts {
 	switch {
 	case e.IsAbridged:
 	case e.Msg != nil:
-		f = e.Msg.Facts()
+		f = msg.Facts(e.Msg, e.Names)
 	case e.Record != nil:
-		f = wal.Facts(e.Record)
+		f = wal.Facts(e.Record, e.Names)
 	case eventKinds[e.What].format != nil:
 		facts := e.Facts // a pointer into e would move every caller's event to the heap
 		f.Text = eventKinds[e.What].format(&facts)
@@ -96,7 +99,7 @@ func (e *Event) Text(f *base.Facts) string {
 			direction = "from"
 		}
 		return base.JoinWords("m"+strconv.FormatUint(e.ID, 10), e.Msg.Kind(), f.String(), direction,
-			e.Peer.String())
+			e.Peer.Name(e.Names))
 	case e.Record != nil:
 		recordType := wal.Inner(e.Record).Type().String()
 		return base.JoinWords("LSN", strconv.FormatUint(uint64(e.LSN), 10), recordType, f.String())

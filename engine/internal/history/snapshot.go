@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine/internal/check"
 	"conclave/engine/internal/trace"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/tooling"
 )
 
@@ -14,6 +15,7 @@ import (
 type Snapshot struct {
 	txns    recorder
 	log     *trace.DecisionLog
+	names   nodename.Table
 	state   []check.Range // with only the versions that the checker uses
 	partial bool
 }
@@ -33,6 +35,7 @@ func (st *Store) Snapshot() *Snapshot {
 	s := &Snapshot{
 		txns: recorder{count: r.count, packed: r.packed.Clone(), reserved: slices.Clone(r.reserved)},
 		log:  st.World.DecisionLog.Clone(), partial: st.hasPriorVersions(),
+		names: st.World.Shared.Names,
 	}
 	for _, c := range r.chunks {
 		clone := *c
@@ -92,7 +95,7 @@ func (s *Snapshot) NewChecker(filterLock Locker, cancelled func() bool) *check.C
 		}
 		checker.AddTxn(t)
 	}, make([]check.Op, 0, 8))
-	exportLog(s.log, checker, nil)
+	exportLog(s.log, s.names, checker, nil)
 	for i := range s.state {
 		checker.AddRange(&s.state[i])
 	}

@@ -189,9 +189,9 @@ func Record(id base.NodeID, e wal.Entry, names nodename.Table) view.Record {
 	if e.Record != nil {
 		v.Type = wal.Inner(e.Record).Type().String()
 		v.Txn = uint64(e.Record.TxnID())
-		v.Detail = e.Record.Detail()
-		v.Payload = payloadOf(&effect.Event{Record: e.Record})
-		v.Content = wal.Content(e.Record)
+		v.Detail = e.Record.Detail(names)
+		v.Payload = payloadOf(&effect.Event{Record: e.Record, Names: names})
+		v.Content = wal.Content(e.Record, names)
 		v.Heuristic = wal.IsHeuristic(e.Record)
 		v.Forced = wal.IsForced(e.Record)
 		v.ReadOnly = wal.IsReadOnlyCommit(e.Record)

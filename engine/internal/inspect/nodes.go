@@ -46,16 +46,20 @@ func stateOf(n *node.Node) string {
 }
 
 // nameOf returns the name of a node, or "" for 0.
-func nameOf(n base.NodeID) string {
+func nameOf(n base.NodeID) string { return optionalName("", n) }
+
+// optionalName returns the name of a node, or "" for 0.
+func optionalName(names nodename.Table, n base.NodeID) string {
 	if n == 0 {
 		return ""
 	}
-	return n.String()
+	return n.Name(names)
 }
 
 // Services returns the nodes of the oracle and the directory, or "" for one that is not placed.
 func Services(sched *scheduler.Scheduler) (oracle, directory string) {
-	return nameOf(sched.World.Services.OracleNode), nameOf(sched.World.Services.DirectoryNode)
+	names, services := sched.World.Shared.Names, sched.World.Services
+	return optionalName(names, services.OracleNode), optionalName(names, services.DirectoryNode)
 }
 
 // ArmedCrashPoints returns the injected crashes that have not fired yet, in the order in which they
@@ -148,14 +152,17 @@ func IsCheckpointing(sched *scheduler.Scheduler, name string) bool {
 
 // Messages returns the messages in flight, in order of arrival.
 func Messages(sched *scheduler.Scheduler) []view.Message {
+	names := sched.World.Shared.Names
 	var views []view.Message
 	for _, e := range sched.World.Sim.Pending() {
 		if e.Kind == sim.Deliver {
 			views = append(views, view.Message{
 				Message: fmt.Sprintf("m%d", e.ID), From: sched.World.Name(e.From), To: sched.World.Name(e.To),
-				Kind: e.Msg.Kind(), Txn: uint64(e.Msg.Head().Txn), At: int64(e.At), Text: msg.Text(e.Msg),
-				Says: e.Msg.Facts(), Range: e.Msg.Head().Range.Range.String(), Raft: raftDetail(e.Msg, nil),
-				Payload: payloadOf(&effect.Event{Msg: e.Msg}),
+				Kind: e.Msg.Kind(), Txn: uint64(e.Msg.Head().Txn), At: int64(e.At),
+				Text:  msg.Text(e.Msg, names),
+				Says:  msg.Facts(e.Msg, names),
+				Range: e.Msg.Head().Range.Range.String(), Raft: raftDetail(e.Msg, nil, names),
+				Payload: payloadOf(&effect.Event{Msg: e.Msg, Names: names}),
 			})
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"conclave/engine/internal/replication"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/wal"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/view"
 )
 
@@ -68,7 +69,7 @@ func (b *raftViewer) view(d *ranges.Descriptor) view.Raft {
 	}
 	v.LeaderLease = view.Duration(w.Shared.Settings.LeaderLease)
 	b.leader = w.Leader(d.ID)
-	v.Leader = nameOf(b.leader)
+	v.Leader = optionalName(w.Shared.Names, b.leader)
 	members := slices.Sorted(slices.Values(b.group.Members.All()))
 	b.readRecords(members)
 	for _, n := range members {
@@ -118,7 +119,7 @@ func (b *raftViewer) replica(n base.NodeID) view.RaftReplica {
 	v.Lease, v.LeaseWait = view.Duration(lease), view.Duration(wait)
 	votes, votedFor := r.Raft.Votes()
 	v.Votes, v.HasLeader = votes, r.Raft.GetsHeartbeats()
-	v.VotedFor = nameOf(votedFor)
+	v.VotedFor = optionalName(w.Shared.Names, votedFor)
 	if status.Role == raft.PreCandidate {
 		v.Role = view.RolePreCandidate
 	}
@@ -156,7 +157,7 @@ func (b *raftViewer) fillLog(v *view.RaftReplica, log raft.Log, last uint64) {
 		}
 		entry := view.RaftEntry{Term: id.Term}
 		if rec != nil {
-			entry.Txn, entry.Action = uint64(rec.TxnID()), actionOf(rec)
+			entry.Txn, entry.Action = uint64(rec.TxnID()), actionOf(rec, b.sched.World.Shared.Names)
 		}
 		v.Log = append(v.Log, entry)
 	}
@@ -164,17 +165,17 @@ func (b *raftViewer) fillLog(v *view.RaftReplica, log raft.Log, last uint64) {
 
 // actionOf says what the record in an entry does once the entry is committed. It avoids the record
 // type, because COMMITTED would be misread as the state of the entry.
-func actionOf(rec wal.Record) string {
+func actionOf(rec wal.Record, names nodename.Table) string {
 	switch rec := rec.(type) {
 	case *wal.NoOp:
 		return "no-op"
 	case *wal.Members:
-		return "members " + rec.Detail()
+		return "members " + rec.Detail(names)
 	case *wal.Prepared:
-		return base.JoinWords("prepare", rec.Detail())
+		return base.JoinWords("prepare", rec.Detail(names))
 	case *wal.Committed:
 		if len(rec.Writes) > 0 {
-			return (&wal.Prepared{Writes: rec.Writes}).Detail()
+			return (&wal.Prepared{Writes: rec.Writes}).Detail(names)
 		}
 		return "commit " + rec.CommitTS.String()
 	case *wal.AnchorCommit:
@@ -182,17 +183,17 @@ func actionOf(rec wal.Record) string {
 	case *wal.Aborted:
 		return "abort"
 	}
-	return base.JoinWords(strings.ToLower(rec.Type().String()), rec.Detail())
+	return base.JoinWords(strings.ToLower(rec.Type().String()), rec.Detail(names))
 }
 
 // raftDetail returns the arguments of a Raft message or the action of a Raft entry, whichever is
 // given, and "" for any other message or record.
-func raftDetail(m msg.Message, rec wal.Record) string {
+func raftDetail(m msg.Message, rec wal.Record, names nodename.Table) string {
 	if m, ok := m.(raft.Message); ok {
 		return raft.Arguments(m)
 	}
 	if e, ok := rec.(*wal.RaftEntry); ok {
-		return actionOf(e.Record)
+		return actionOf(e.Record, names)
 	}
 	return ""
 }

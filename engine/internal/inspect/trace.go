@@ -40,7 +40,8 @@ func traceView(e *effect.Event) view.Trace {
 	v := view.Trace{
 		Time: int64(e.Time), Event: e.Name(), Txn: uint64(e.Txn), Detail: e.Text(&f),
 		Message: e.ID, LSN: uint64(e.LSN), RawKind: e.What, RawFacts: f,
-		Node: nameOf(e.Node), Raft: raftDetail(e.Msg, e.Record), Payload: payloadOf(e),
+		Node: optionalName(e.Names, e.Node), Raft: raftDetail(e.Msg, e.Record, e.Names),
+		Payload: payloadOf(e), Names: e.Names,
 		Seq: e.Seq, Repeats: e.Repeats, RepeatedUntil: int64(e.RepeatedUntil),
 	}
 	if entry, is := e.Record.(*wal.RaftEntry); is && e.IsAbridged { // f.Value has its keys
@@ -54,7 +55,7 @@ func traceView(e *effect.Event) view.Trace {
 	}
 	switch {
 	case e.Msg != nil:
-		v.RawWord, v.Peer = e.Msg.Kind(), e.Peer.String()
+		v.RawWord, v.Peer = e.Msg.Kind(), e.Peer.Name(e.Names)
 	case e.Record != nil:
 		v.RawWord = wal.Inner(e.Record).Type().String()
 		v.Forced = wal.IsForced(e.Record)

@@ -296,7 +296,7 @@ func TestTraceOfLargeCommits(t *testing.T) {
 				t.Errorf("%s of size %v lists %v and %v", v.RawWord, size, writes, reads)
 			}
 		}
-		if entry.Raft != "prepare "+record.Detail() || len(record.Writes) != size[0] {
+		if entry.Raft != "prepare "+record.Detail("") || len(record.Writes) != size[0] {
 			t.Errorf("the entry of size %v does %q", size, entry.Raft)
 		}
 		want := map[int]string{1: "a", 3: "a b b", 4: "a b b and 1 more", 60: "a b b and 57 more",

@@ -130,7 +130,7 @@ func FuzzDecode(tf *testing.F) {
 		if d.Done() != nil {
 			return
 		}
-		_ = Text(m)
+		_ = Text(m, "")
 		if again := Append(nil, m); !bytes.Equal(again, b) {
 			t.Fatalf("%x decodes to %+v, which encodes to %x", b, m, again)
 		}

@@ -2,6 +2,7 @@ package msg
 
 import (
 	"conclave/engine/internal/base"
+	"conclave/engine/protocol/nodename"
 )
 
 // Message is a pointer to one of the structs of this package.
@@ -15,13 +16,23 @@ type Message interface {
 	ToParticipant() bool
 	// Route returns the header and the recipient in one call, because sending needs both.
 	Route() (*Header, Recipient)
-	// Facts returns the content that the trace shows.
+	// Facts returns the content that the trace shows, in which nodes have their default names.
 	Facts() base.Facts
 }
 
+// Facts returns the facts of m, with the names of the nodes that it mentions.
+func Facts(m Message, names nodename.Table) base.Facts {
+	if m, mentionsNodes := m.(interface {
+		namedFacts(nodename.Table) base.Facts
+	}); mentionsNodes {
+		return m.namedFacts(names)
+	}
+	return m.Facts()
+}
+
 // Text formats a message's kind and facts.
-func Text(m Message) string {
-	f := m.Facts()
+func Text(m Message, names nodename.Table) string {
+	f := Facts(m, names)
 	return base.JoinWords(m.Kind(), f.String())
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/view"
 )
 
@@ -69,10 +70,24 @@ func (m *Redirect) Facts() base.Facts    { return hintFacts(m.Hint) }
 func (m *Lookup) Facts() base.Facts      { return base.Facts{Text: m.Range.Range.String()} }
 func (m *LookupReply) Facts() base.Facts { return hintFacts(m.Hint) }
 
-func hintFacts(hints ...Hint) base.Facts {
+func (m *Redirect) namedFacts(names nodename.Table) base.Facts {
+	return namedHintFacts(names, m.Hint)
+}
+
+func (m *LookupReply) namedFacts(names nodename.Table) base.Facts {
+	return namedHintFacts(names, m.Hint)
+}
+
+func (m *WrongRange) namedFacts(names nodename.Table) base.Facts {
+	return namedHintFacts(names, m.Hints...)
+}
+
+func hintFacts(hints ...Hint) base.Facts { return namedHintFacts("", hints...) }
+
+func namedHintFacts(names nodename.Table, hints ...Hint) base.Facts {
 	texts := make([]string, len(hints))
 	for i, h := range hints {
-		texts[i] = fmt.Sprintf("%v is on %v", h.Addr.Range, h.Leader)
+		texts[i] = fmt.Sprintf("%v is on %v", h.Addr.Range, h.Leader.Name(names))
 		if h.Leader == 0 {
 			texts[i] = fmt.Sprintf("%v: leader unknown", h.Addr.Range)
 		}

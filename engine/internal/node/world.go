@@ -90,6 +90,9 @@ func NewWorld(
 
 // newWorld returns a cluster whose nodes are down and have empty disks.
 func newWorld(seed uint64, nodes int, shared effect.Shared, c Client, r *trace.Recorder) *World {
+	if r != nil {
+		r.Names = shared.Names
+	}
 	shared.Clocks = &clock.Clocks{Settings: shared.Settings}
 	shared.NoVotes = &effect.NoVotes{Armed: map[base.NodeID]bool{}, Reasons: map[base.NodeID]string{}}
 	w := &World{

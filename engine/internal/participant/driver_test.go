@@ -238,7 +238,7 @@ func (cl *cluster) logEffect(e *effect.Effect) {
 	cl.logf("%d %v %v %v ", e.Kind, e.Point, e.Decision, e.Background)
 	cl.logf("%d %d %v %d %v %+v ", e.TimerKind, e.Arg, e.Txn, e.Delay, e.What, e.Facts)
 	if e.Msg != nil {
-		cl.logf("%s %x", msg.Text(e.Msg), msg.Append(nil, e.Msg))
+		cl.logf("%s %x", msg.Text(e.Msg, ""), msg.Append(nil, e.Msg))
 	}
 	if e.Record != nil {
 		cl.logf("%v %x", e.Record.Type(), wal.AppendRecord(nil, e.Record))

@@ -237,7 +237,7 @@ func TestLockTableAgainstAListOfWaiters(t *testing.T) {
 			if m == nil {
 				continue
 			}
-			history = append(history, fmt.Sprint(from.Txn, " ", from.Priority, " ", msg.Text(m)))
+			history = append(history, fmt.Sprint(from.Txn, " ", from.Priority, " ", msg.Text(m, "")))
 			if ends {
 				from.Txn = 0
 			}

@@ -11,12 +11,16 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/raft"
 	"conclave/engine/internal/wal"
+	"conclave/engine/protocol/nodename"
 )
 
 // Recorder keeps the most recent trace events. It encodes them, so that messages, records and
 // transactions can be recycled and the garbage collector has few pointers to scan. A single
 // autocommit PUT produces 18 events.
 type Recorder struct {
+	// Names is given to each event that is decoded.
+	Names nodename.Table
+
 	events   window // the latest events; the sequence number of each is its index plus one
 	limit    int    // number of events that readers can see
 	sent     uint64 // ID of the last message that was encoded
@@ -249,7 +253,7 @@ func (r *Recorder) Backward(wanted func(Header) bool, fn func(*effect.Event) boo
 		if wanted != nil && !wanted(readHeader(s.encoded)) {
 			continue
 		}
-		if e = s.decode(&d); !fn(&e) {
+		if e = s.decode(&d, r.Names); !fn(&e) {
 			return
 		}
 	}
@@ -268,7 +272,7 @@ func (r *Recorder) Headers(yield func(uint64, Header) bool) {
 func (r *Recorder) Event(seq uint64) effect.Event {
 	s := r.find(seq)
 	var d codec.Decoder
-	return s.decode(&d)
+	return s.decode(&d, r.Names)
 }
 
 // MessageKind returns the Kind of the message of a kept event, without decoding it,
@@ -291,12 +295,12 @@ func (r *Recorder) find(seq uint64) storedEvent {
 }
 
 // decode decodes the event, using d as scratch space.
-func (s *storedEvent) decode(d *codec.Decoder) effect.Event {
+func (s *storedEvent) decode(d *codec.Decoder, names nodename.Table) effect.Event {
 	b := s.encoded
 	h := readHeader(b)
 	e := effect.Event{
 		Seq: s.seq, Time: h.Time, Node: h.Node, What: h.What, Txn: h.Txn,
-		Repeats: s.repeats, RepeatedUntil: s.repeatedUntil,
+		Repeats: s.repeats, RepeatedUntil: s.repeatedUntil, Names: names,
 	}
 	*d = *codec.NewDecoder(b[headerSize:])
 	switch {

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/view"
 )
 
@@ -17,15 +18,15 @@ const (
 
 // Facts returns the structured description of a record for traces. Writes and participants appear
 // only in its Text. Count is a Raft term, and Who the node that a TERM record votes for.
-func Facts(rec Record) base.Facts {
-	f := base.Facts{Text: rec.Detail()}
+func Facts(rec Record, names nodename.Table) base.Facts {
+	f := base.Facts{Text: rec.Detail(names)}
 	if e, is := rec.(*RaftEntry); is {
-		f.Value, f.Count, f.Index = e.Record.Detail(), e.Term, e.Index
+		f.Value, f.Count, f.Index = e.Record.Detail(names), e.Term, e.Index
 	}
 	switch rec := Inner(rec).(type) {
 	case *Term:
 		if f.Count = rec.Term; rec.Vote != 0 {
-			f.Who = rec.Vote.String()
+			f.Who = rec.Vote.Name(names)
 		}
 	case *AnchorCommit:
 		f.TS = uint64(rec.CommitTS)
@@ -77,20 +78,20 @@ func IsForced(rec Record) bool {
 }
 
 // Content returns the Detail of a record without its position in a Raft log.
-func Content(rec Record) string {
+func Content(rec Record, names nodename.Table) string {
 	if s, is := rec.(*Snapshot); is {
 		return s.content()
 	}
-	return Inner(rec).Detail()
+	return Inner(rec).Detail(names)
 }
 
 // Detail returns text such as `incarnation 2`.
-func (r *Start) Detail() string {
+func (r *Start) Detail(nodename.Table) string {
 	return "incarnation " + strconv.FormatUint(uint64(r.Incarnation), 10)
 }
 
 // Detail lists the writes and the read intents: `bob=3, joe deleted; read ann`.
-func (r *Prepared) Detail() string {
+func (r *Prepared) Detail(nodename.Table) string {
 	writes := detailList(r.Writes, writeText)
 	switch {
 	case len(r.Reads) == 0:
@@ -102,12 +103,12 @@ func (r *Prepared) Detail() string {
 }
 
 // Detail returns the commit timestamp and the participants: `@7 r1, r3`.
-func (r *Commit) Detail() string {
+func (r *Commit) Detail(nodename.Table) string {
 	return base.JoinWords(r.CommitTS.String(), detailList(r.Participants, rangeText))
 }
 
 // Detail returns the commit timestamp, and the writes of a one-phase commit: `@7 one phase bob=3`.
-func (r *Committed) Detail() string {
+func (r *Committed) Detail(nodename.Table) string {
 	text := r.CommitTS.String()
 	if r.Heuristic {
 		text += " by an operator"
@@ -120,7 +121,7 @@ func (r *Committed) Detail() string {
 
 // Detail returns `by an operator` for a heuristic decision, `vote no` for a participant's refusal,
 // and is otherwise empty.
-func (r *Aborted) Detail() string {
+func (r *Aborted) Detail(nodename.Table) string {
 	switch {
 	case r.Heuristic:
 		return "by an operator"
@@ -131,16 +132,18 @@ func (r *Aborted) Detail() string {
 }
 
 // Detail returns the empty string.
-func (r *End) Detail() string { return "" }
+func (r *End) Detail(nodename.Table) string { return "" }
 
 // Detail returns text such as `at m, r4 on n2, epoch 2`.
-func (r *Split) Detail() string {
-	return "at " + shorten(r.At) + ", " + r.Right.String() + " on " + r.To.String() +
+func (r *Split) Detail(names nodename.Table) string {
+	return "at " + shorten(r.At) + ", " + r.Right.String() + " on " + r.To.Name(names) +
 		", " + epochText(r.Epoch)
 }
 
 // Detail returns the range's bounds and epoch: `[j, s), epoch 1`.
-func (r *AdoptRange) Detail() string { return spanText(r.Span) + ", " + epochText(r.Epoch) }
+func (r *AdoptRange) Detail(nodename.Table) string {
+	return spanText(r.Span) + ", " + epochText(r.Epoch)
+}
 
 func epochText(e base.Epoch) string { return "epoch " + strconv.FormatUint(uint64(e), 10) }
 

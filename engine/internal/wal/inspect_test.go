@@ -214,7 +214,7 @@ func TestCrashAtUnsyncedEnds(t *testing.T) {
 
 func TestRaftEntryIsDescribedLikeItsRecord(t *testing.T) {
 	describe := func(rec Record) []any {
-		return []any{IsForced(rec), IsHeuristic(rec), Content(rec), Facts(rec).TS, Facts(rec).Status, rec.TxnID()}
+		return []any{IsForced(rec), IsHeuristic(rec), Content(rec, ""), Facts(rec, "").TS, Facts(rec, "").Status, rec.TxnID()}
 	}
 	for _, rec := range []Record{
 		&Committed{Txn: 1, CommitTS: 7, OnePhase: true}, &Committed{Heuristic: true}, &Aborted{Heuristic: true},

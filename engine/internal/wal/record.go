@@ -3,6 +3,7 @@ package wal
 import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/view"
 )
 
@@ -80,7 +81,7 @@ type Record interface {
 	RangeID() base.RangeID
 	// Detail returns a short description of the remaining fields. Keys and values in it are not
 	// escaped.
-	Detail() string
+	Detail(names nodename.Table) string
 
 	appendTo(b []byte) []byte
 	decode(d *codec.Decoder)

@@ -3,6 +3,7 @@ package wal
 import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
+	"conclave/engine/protocol/nodename"
 )
 
 // This file has the records that a coordinator writes only under basic two-phase commit.
@@ -33,7 +34,7 @@ func (r *Preparing) TxnID() base.TxnID   { return r.Txn }
 func (*Preparing) RangeID() base.RangeID { return 0 }
 
 // Detail returns the participants: `r1, r3`.
-func (r *Preparing) Detail() string { return detailList(r.Participants, rangeText) }
+func (r *Preparing) Detail(nodename.Table) string { return detailList(r.Participants, rangeText) }
 
 func (r *Preparing) appendTo(b []byte) []byte {
 	b = codec.AppendUint(b, uint64(r.Txn))

@@ -3,6 +3,7 @@ package wal
 import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
+	"conclave/engine/protocol/nodename"
 )
 
 // Precommitted is a participant's record, in three-phase commit, that all participants voted yes.
@@ -21,7 +22,7 @@ func (r *Precommitted) TxnID() base.TxnID     { return r.Txn }
 func (r *Precommitted) RangeID() base.RangeID { return r.Range }
 
 // Detail returns the commit timestamp: `@7`.
-func (r *Precommitted) Detail() string { return r.CommitTS.String() }
+func (r *Precommitted) Detail(nodename.Table) string { return r.CommitTS.String() }
 
 func (r *Precommitted) appendTo(b []byte) []byte {
 	b = codec.AppendUint(b, uint64(r.Range))

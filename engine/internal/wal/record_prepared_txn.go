@@ -3,6 +3,7 @@ package wal
 import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
+	"conclave/engine/protocol/nodename"
 )
 
 // PreparedTxn is the coordinator's record of a client's PREPARE statement: all participants voted
@@ -22,7 +23,7 @@ func (r *PreparedTxn) TxnID() base.TxnID   { return r.Txn }
 func (*PreparedTxn) RangeID() base.RangeID { return 0 }
 
 // Detail returns the name and the participants: `order-7 r1, r3`.
-func (r *PreparedTxn) Detail() string {
+func (r *PreparedTxn) Detail(nodename.Table) string {
 	return base.JoinWords(shorten(r.Name), detailList(r.Participants, rangeText))
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/codec"
+	"conclave/engine/protocol/nodename"
 )
 
 // This file has the records of a replicated range (rule Q1 in protocol.md). A replica writes
@@ -124,20 +125,24 @@ func (*NoOp) RangeID() base.RangeID        { return 0 }
 func (*Members) RangeID() base.RangeID     { return 0 }
 func (r *AnchorEnd) RangeID() base.RangeID { return r.Range }
 
-func (*NoOp) Detail() string           { return "" }
-func (*AnchorEnd) Detail() string      { return "" }
-func (r *AnchorCommit) Detail() string { return r.Commit().Detail() }
+func (*NoOp) Detail(nodename.Table) string                 { return "" }
+func (*AnchorEnd) Detail(nodename.Table) string            { return "" }
+func (r *AnchorCommit) Detail(names nodename.Table) string { return r.Commit().Detail(names) }
 
-func (r *RaftEntry) Detail() string { return withPosition(r.Record.Detail(), r.Term, r.Index) }
+func (r *RaftEntry) Detail(names nodename.Table) string {
+	return withPosition(r.Record.Detail(names), r.Term, r.Index)
+}
 
-func (r *Term) Detail() string {
+func (r *Term) Detail(names nodename.Table) string {
 	if r.Vote == 0 {
 		return fmt.Sprintf("term %d", r.Term)
 	}
-	return fmt.Sprintf("vote for %v; term %d", r.Vote, r.Term)
+	return fmt.Sprintf("vote for %v; term %d", r.Vote.Name(names), r.Term)
 }
 
-func (r *Snapshot) Detail() string { return withPosition(r.content(), r.Term, r.Index) }
+func (r *Snapshot) Detail(nodename.Table) string {
+	return withPosition(r.content(), r.Term, r.Index)
+}
 
 func (r *Snapshot) content() string {
 	if len(r.Members.Voters) == 0 {
@@ -146,11 +151,12 @@ func (r *Snapshot) content() string {
 	return fmt.Sprintf("%d bytes", len(r.State))
 }
 
-func (r *Members) Detail() string {
+func (r *Members) Detail(names nodename.Table) string {
+	voters := base.JoinWords(base.NodeNames(names, r.Voters)...)
 	if r.To == 0 {
-		return base.JoinNames(r.Voters...)
+		return voters
 	}
-	return fmt.Sprintf("%s, moving %v to %v", base.JoinNames(r.Voters...), r.From, r.To)
+	return fmt.Sprintf("%s, moving %v to %v", voters, r.From.Name(names), r.To.Name(names))
 }
 
 // withPosition appends the term and index to a detail: `bob=3; term 2 #5`.

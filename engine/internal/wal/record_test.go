@@ -148,7 +148,7 @@ func TestDetail(t *testing.T) {
 		{&Split{At: "m", Right: 4, To: 2, Epoch: 3}, "SPLIT at m, r4 on n2, epoch 3"},
 		{&AdoptRange{Span: base.Span{Lo: "j", Hi: "s"}, Epoch: 1}, "RANGE [j, s), epoch 1"},
 	} {
-		if got := test.rec.Type().String() + " " + test.rec.Detail(); got != test.want {
+		if got := test.rec.Type().String() + " " + test.rec.Detail(""); got != test.want {
 			t.Errorf("got %q, want %q", got, test.want)
 		}
 	}
@@ -179,7 +179,7 @@ func FuzzDecodeRecord(tf *testing.F) {
 		if err != nil {
 			return
 		}
-		rec.Detail()
+		rec.Detail("")
 		again, err := DecodeRecord(new(codec.Decoder), rec.Type(), AppendRecord(nil, rec))
 		if err != nil || !reflect.DeepEqual(rec, again) {
 			t.Fatalf("%+v came back as %+v, %v", rec, again, err)

@@ -44,7 +44,7 @@ func (b *sceneBuilder) describeReplay(r *session.Result) string {
 		n, isKnown := b.numReplayed(&b.summaries[i])
 		replayed := "replayed " + phrase.Count(n, "log record")
 		switch {
-		case !isKnown, isOfOneNode && node != stmt.Node.String():
+		case !isKnown, isOfOneNode && node != stmt.Node.Name(b.c.Tooling().Names()):
 		case isOfOneNode && b.summaries[i].checkpoint > 0:
 			return "loaded checkpoint, " + replayed
 		case isOfOneNode:

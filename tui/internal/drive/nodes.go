@@ -285,7 +285,7 @@ func (b *sceneBuilder) setTitle(n *scene.Node, summary *nodeSummary) {
 			others := ", +" + phrase.Count(more, "range")
 			n.Range, n.Span = n.Range+others, n.Span+others
 		}
-	case siteKeys != nil && summary.Node == "n1":
+	case siteKeys != nil && summary.Node == b.c.Tooling().Names().Name(1):
 		n.Range = scene.Coordinator
 	case b.c.Replicas() == 1:
 		// With replication, a node that leads no range may have replicas, which its card lists.

@@ -31,8 +31,8 @@ func (b *sceneBuilder) build() *scene.Scene {
 	}
 	b.readState()
 	s := &scene.Scene{
-		Seed: d.sess.Seed(),
-		Now:  time.Duration(b.now), Mode: d.mode(), Speed: 1,
+		Seed: d.sess.Seed(), Names: b.c.Tooling().Names(),
+		Now: time.Duration(b.now), Mode: d.mode(), Speed: 1,
 		Notice:  cmp.Or(d.action.pauseNotice, d.action.notice),
 		Caption: b.caption, Waits: d.isAtPauseStmt, NewFrom: d.action.firstSeq, Load: d.chart,
 	}

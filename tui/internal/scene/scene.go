@@ -3,6 +3,7 @@ package scene
 import (
 	"time"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/view"
 	"conclave/repl/diagram"
 	"conclave/repl/load"
@@ -12,6 +13,9 @@ import (
 
 // Scene is the state of the cluster, the sessions and the script at one instant.
 type Scene struct {
+	// Names has the names of the nodes, and so orders those that have no card too.
+	Names nodename.Table
+
 	Protocol  string        // "two-phase commit"
 	Isolation string        // the isolation level of Txn, or else the default one: "snapshot"
 	Seed      uint64        // of the simulation's random source

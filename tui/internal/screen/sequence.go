@@ -239,7 +239,7 @@ func (p *painter) lacksCard(node string) bool {
 // be: before the first lifeline, between two cards, or at the right edge.
 func (p *painter) columnOf(node string) int {
 	for i, c := range p.cards {
-		order := sequence.CompareNodes(node, c.node.Name)
+		order := p.s.Names.Compare(node, c.node.Name)
 		switch {
 		case order == 0:
 			return c.lifelineX

@@ -224,7 +224,7 @@ func (p *painter) canFan(row []event, e *event) bool {
 		isSimultaneous := o.Txn == e.Txn && o.EndTime == e.EndTime
 		isTogether := o.Type == e.Type && (o.Round == e.Round || isSimultaneous)
 		sharesOneEnd := (o.From == e.From) != (o.To == e.To)
-		isOnSameSide := pointsRight(o) == pointsRight(e)
+		isOnSameSide := p.pointsRight(o) == p.pointsRight(e)
 		if !isTogether || !sharesOneEnd || (isOnSameSide && !canShareLine(o, e)) {
 			return false
 		}
@@ -247,7 +247,7 @@ func (p *painter) hasEndWithoutCard(e event) bool {
 	return p.lacksCard(e.From) || p.lacksCard(e.To)
 }
 
-func pointsRight(e *event) bool { return sequence.CompareNodes(e.From, e.To) < 0 }
+func (p *painter) pointsRight(e *event) bool { return p.s.Names.Compare(e.From, e.To) < 0 }
 
 // canShareLine reports whether one line and one label describe two messages. The label of a refusal
 // names the node that is down, so only lost messages may fail at different receivers.
