@@ -41,8 +41,10 @@ func handleSave(s *Sessions, call *callState, st lang.Save) *Error {
 		}
 		call.Note("the script imports " + path + ", which is too large for a line: keep them together")
 	}
-	script := userfile.File{Path: st.File, Data: []byte(w.text.String()), Subject: "run"}
-	if p := s.practiceAt(-1); p != nil { // each start of an exercise is other work
+	// Each new cluster, and each start of an exercise, begins other work.
+	script := userfile.File{Path: st.File, Data: []byte(w.text.String())}
+	script.Subject = fmt.Sprintf("run from entry %d", s.origin.entryID)
+	if p := s.practiceAt(-1); p != nil {
 		script.Subject = fmt.Sprintf("exercise %s from entry %d", p.Name, p.lastID)
 	}
 	if err := s.config.writeFile(call.shared(), script); err != nil {
