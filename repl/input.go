@@ -29,8 +29,8 @@ func (r *runner) readEntries(reader *input.Prompt) iter.Seq2[input.Entry, error]
 	return func(yield func(input.Entry, error) bool) {
 		for {
 			line, following, err := r.readLine(reader)
-			if errors.Is(err, terminal.ErrLineCut) {
-				r.refuseCutLine(reader, line)
+			if code, message := describeRefusal(err); code != "" {
+				r.refuseLine(reader, line, code, message)
 				return
 			}
 			if err != nil {
@@ -118,13 +118,26 @@ func (r *runner) beginPaste(reader *input.Prompt, lines []string) bool {
 	return false
 }
 
-// refuseCutLine drops a line whose end may be missing, together with the statement that it continues.
-func (r *runner) refuseCutLine(reader *input.Prompt, line string) {
+// describeRefusal returns the error for a line that the terminal has not delivered as the user meant it. code is ""
+// for any other err.
+func describeRefusal(err error) (code, message string) {
+	switch {
+	case errors.Is(err, terminal.ErrLineCut):
+		return lang.CodeLimit, fmt.Sprintf("the terminal cuts a line at %s, so this statement was not run. "+
+			"Put it in a file, and SOURCE that.", phrase.Count(terminal.CanonicalLineSize(), "byte"))
+	case errors.Is(err, terminal.ErrEscapeSequence):
+		return lang.CodeSyntax, "arrows and other special keys do not edit the line here, so this statement was " +
+			"not run. Type it again, and correct it with Backspace."
+	}
+	return "", ""
+}
+
+// refuseLine drops a line, together with the statement that it continues.
+func (r *runner) refuseLine(reader *input.Prompt, line, code, message string) {
 	r.recordRefused(reader.SkipRestOfPaste([]string{line}))
 	reader.Discard()
 	reader.CountLine()
-	r.announce(label{red, "error " + lang.CodeLimit}, fmt.Sprintf("the terminal cuts a line at %s, so this "+
-		"statement was not run. Put it in a file, and SOURCE that.", phrase.Count(terminal.CanonicalLineSize(), "byte")))
+	r.announce(label{red, "error " + code}, message)
 	r.fix = ""
 }
 

@@ -114,6 +114,8 @@ func (p *promptLoop) welcome() {
 		p.screen.line(lang.Escape(found) + ".  Try:  SCAN LIMIT 10")
 	case p.opts.Data != "":
 		p.screen.line("Commits are kept in " + lang.Escape(p.opts.Data) + ".  Try:  PUT bob 10")
+	case p.text.IsLinear:
+		p.screen.line("HELP explains, LESSON teaches, DIAGRAM narrates.  Try:  PUT bob 10")
 	default:
 		p.screen.line("HELP explains, LESSON teaches, DASHBOARD shows.  Try:  PUT bob 10")
 	}

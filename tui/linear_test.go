@@ -22,6 +22,9 @@ func TestPromptForAScreenReader(t *testing.T) {
 	if bytes.Contains(s.Wrote(), []byte("\x1b")) || s.Raw() {
 		t.Errorf("the prompt edits its line: %q", s.Wrote())
 	}
+	if bytes.Contains(s.Wrote(), []byte("DASHBOARD")) {
+		t.Errorf("the banner recommends a picture: %q", s.Wrote())
+	}
 	s.Typed("DASHBOARD\r").Expect(repltest.AltOn).Expect("interactive")
 	if !s.Raw() {
 		t.Error("the dashboard gets only whole lines")

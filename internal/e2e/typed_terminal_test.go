@@ -43,6 +43,24 @@ func TestCutLineIsRefused(t *testing.T) {
 	l.shows("GET key000\nNIL")
 }
 
+func TestLineWithAnArrowKeyIsRefused(t *testing.T) {
+	for _, env := range []string{"TERM=dumb", "CONCLAVE_ACCESSIBLE=1"} {
+		t.Run(env, func(t *testing.T) {
+			l := newAuthorShell(t, "")
+			l.run(env + " conclave")
+			l.shows("kv>")
+			l.Type("PUT b 13")
+			l.Key("Left")
+			l.Type("2\r")
+			l.shows("SYNTAX", "arrows", "Backspace")
+			l.Type("GET b\r")
+			l.shows("GET b\nNIL")
+			l.Type(`PUT b "\x1b[D"; GET b` + "\r")
+			l.shows("committed")
+		})
+	}
+}
+
 func TestDashboardKeepsPastedBytes(t *testing.T) {
 	l := newAuthorShell(t, "PUT a (deleted)\nPUT \"a\\u00ad\" 2\n")
 	l.run("conclave dash talk.kv --step 2")

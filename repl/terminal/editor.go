@@ -21,6 +21,10 @@ var ErrInterrupted = errors.New("interrupted")
 // The terminal drops the rest of such a line without any sign.
 var ErrLineCut = errors.New("the line fills the terminal's buffer")
 
+// ErrEscapeSequence is returned by ReadLine with a line in which a terminal in canonical mode has delivered the
+// escape sequence of a key, such as an arrow. The key has not edited the line, as the user may believe.
+var ErrEscapeSequence = errors.New("the line has an escape sequence")
+
 // editor passes keys from the terminal to the readline library and draws the line. readline holds
 // the text and implements the editing commands, but never touches the terminal; buf is its wrapper.
 type editor struct {
@@ -105,7 +109,7 @@ func (e *editor) readCanonical(prompt string) (string, error) {
 	e.isLineEntered = false
 	e.mu.Unlock()
 	line, err := e.keys.readLine()
-	if err != nil && !errors.Is(err, ErrLineCut) {
+	if err != nil && !errors.Is(err, ErrLineCut) && !errors.Is(err, ErrEscapeSequence) {
 		e.write("\n")
 	}
 	return line, err

@@ -184,6 +184,8 @@ func (k *keyboard) readLine() (line string, err error) {
 		err = ErrInterrupted
 	} else if len(line) >= CanonicalLineSize() {
 		err = ErrLineCut
+	} else if strings.Contains(line, "\x1b") {
+		err = ErrEscapeSequence
 	}
 	return kvtext.EscapeExceptTabs(strings.TrimSuffix(line, "\r")), err
 }
