@@ -66,21 +66,38 @@ var captionCellPattern = lazy.Regexp(`[^ ]+( [^ ]+)*`)
 //	Bob waited  30s        0s      Bob waited: two-phase 30s; saga 0s.
 //
 // A caption is a row if it has a title and two or more cells, each of which starts below a cell of the heading.
-// The heading is the latest caption that was not a row.
+// The heading is the latest caption that was not a row. Its cells are listed, as in "Columns: two-phase; saga."
 func (t *Text) wordCaption(text string) string {
 	var cells []captionCell
 	for _, span := range captionCellPattern().FindAllStringIndex(text, -1) {
 		cells = append(cells, captionCell{phrase.Width(text[:span[0]]), text[span[0]:span[1]]})
 	}
-	var parts []string
+	var names, values []string
 	for _, heading := range t.captionHeading {
-		if next := len(parts) + 1; next < len(cells) && cells[next].column == heading.column {
-			parts = append(parts, heading.text+" "+cells[next].text)
+		if next := len(values) + 1; next < len(cells) && cells[next].column == heading.column {
+			names = append(names, heading.text)
+			values = append(values, cells[next].text)
 		}
 	}
-	if len(parts) < 2 || len(parts) < len(cells)-1 {
-		t.captionHeading = cells
+	if len(values) >= 2 && len(values) == len(cells)-1 {
+		return cells[0].text + ": " + linear.Row(names, values)
+	}
+	t.captionHeading = cells
+	if !isHeading(cells) {
 		return text
 	}
-	return cells[0].text + ": " + linear.Sentence(strings.Join(parts, "; "))
+	texts := captionCellPattern().FindAllString(text, -1)
+	return "Columns: " + linear.Row(make([]string, len(texts)), texts)
+}
+
+// isHeading reports whether a caption has the form of a table's heading, which is printed before any row is known.
+// Sentences with two spaces between them do not, and neither does a statement with a comment.
+func isHeading(cells []captionCell) bool {
+	isProse := func(c captionCell) bool { return linear.Sentence(c.text) == c.text || c.text[0] == '#' }
+	if len(cells) < 2 || slices.ContainsFunc(cells, isProse) {
+		return false
+	}
+	// The column of the titles may have no name, and the heading is then indented by their width.
+	const usualIndent = 4
+	return len(cells) > 2 || cells[0].column > usualIndent
 }

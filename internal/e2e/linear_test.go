@@ -60,6 +60,14 @@ func TestLinearTextHasTheFactsOfTheDashboard(t *testing.T) {
 		{"SET sync 1ms; " + commit + "COMMIT; ADVANCE 1s; DIAGRAM", "n3 syncs END", "END to its log, not forced"},
 		{commit + "KILL n1 AT prepare.logged; AUTO OFF; COMMIT; STEP 6", "n1 is at prepare.logged", "prepare.received"},
 		{commit + "BREAK n1 prepare.logged; AUTO OFF; COMMIT; STEP 6", "n1 is at prepare.logged", "prepare.received"},
+		{commit + "AUTO OFF; COMMIT; STEP POINT", "n1 is at prepare.logged", "prepare.appended"},
+		{commit + "AUTO OFF; COMMIT; STEP 2", "n2 is at vote.sent", "n1 is at vote.sent"},
+		{commit + "AUTO OFF; COMMIT; STEP 4", "n3 is at decision.logged", "client.told"},
+		{"SET latency 1ms; AFTER 3s KILL ALL; AFTER 3300ms RECOVER ALL; LOAD transfer CLIENTS 2 FOR 12s",
+			"From 3s to 3.2s: no commits", "From 3s to 3.6s"},
+		{"HELP POINTS", "crash point votes.in. durable state PREPARED everywhere; no timestamp yet. client has", "yet;"},
+		{"SAY run    waits  aborts\nSAY first  3      0", "Columns: run; waits; aborts.\n  first: waits 3; aborts 0.", "run  "},
+		{"SAY One.  Two.  Three.", "One.  Two.", "Columns"},
 	} {
 		got := run(t, repl.Options{LookupEnv: forScreenReader}, c.script+"\n").stdout
 		if !strings.Contains(got, c.want) || strings.Contains(got, c.unwanted) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/crashpoint"
 	"conclave/engine/protocol"
 	"conclave/util/text/phrase"
 )
@@ -60,7 +61,8 @@ func Happened(c Cluster, events ...uint64) []string {
 }
 
 // PassedPoints returns the lines of Happened, without their indentation, on crash points that a node has merely
-// passed: it has not crashed there, and has no breakpoint there.
+// passed: it has not crashed there, has no breakpoint there, and the last event has not ended there. The points
+// at which STEP POINT stops, such as decision.logged, mark the stages of a protocol and are never among them.
 // first is the value of TraceTotal before the first event.
 func PassedPoints(c Cluster, first uint64, hasBreakpoint func(node, point string) bool) (lines []string) {
 	n := int(c.TraceTotal() - first)
@@ -68,10 +70,12 @@ func PassedPoints(c Cluster, first uint64, hasBreakpoint func(node, point string
 		return nil
 	}
 	trace := c.Trace(n)
+	lastLine := sentence(&trace[len(trace)-1])
 	for i := range min(len(trace), maxHappenedLines) {
 		v := &trace[i]
 		hasCrashed := i+1 < len(trace) && trace[i+1].EventKind() == engine.TraceCrash
-		if v.EventKind() == engine.TracePoint && !hasCrashed && !hasBreakpoint(v.Node, v.Event) {
+		isPassed := v.EventKind() == engine.TracePoint && !hasCrashed && !hasBreakpoint(v.Node, v.Event)
+		if isPassed && sentence(v) != lastLine && !crashpoint.Lookup(v.Event).Describe().IsStop() {
 			lines = append(lines, sentence(v))
 		}
 	}

@@ -3,6 +3,7 @@ package load
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"conclave/util/text/linear"
@@ -13,7 +14,7 @@ import (
 // summary.
 func (r *Report) Sentences() string {
 	lines := []string{linear.Sentence(r.Title() + "; " + r.Setting)}
-	marks, intervals := r.Marks, r.Intervals()
+	marks, intervals := r.Marks, r.spokenIntervals()
 	for i, f := range intervals {
 		for len(marks) > 0 && (marks[0].At < f.To || i == len(intervals)-1) {
 			lines = append(lines, linear.Sentence("At "+phrase.Duration(marks[0].At)+": "+marks[0].What))
@@ -28,6 +29,21 @@ func (r *Report) Sentences() string {
 		}
 	}
 	return strings.Join(append(lines, "In total: "+strings.Join(totals, "; ")+".", r.remarks()), "\n")
+}
+
+// spokenIntervals is like Intervals, but splits an interval wherever commits stop or resume. The chart has a column
+// for each slice, and an average over several would hide a short outage.
+func (r *Report) spokenIntervals() (list []Figures) {
+	for parts := range slices.Chunk(r.slices, numSlices/numIntervals) {
+		start := 0
+		for i := 1; i <= len(parts); i++ {
+			if i == len(parts) || (parts[i].Committed == 0) != (parts[start].Committed == 0) {
+				list = append(list, sum(parts[start:i]))
+				start = i
+			}
+		}
+	}
+	return list
 }
 
 // sentence words the figures that the chart has a panel for. It omits those that are zero, except for the commits.

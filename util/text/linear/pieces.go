@@ -70,13 +70,17 @@ func (pieces Pieces) Words() string {
 }
 
 // Row words a row of a table. Each cell follows the name of its column, as in "node n1; key bob." Empty cells are
-// omitted.
+// omitted. If a cell has a semicolon, full stops separate the cells instead.
 func Row(columns, cells []string) string {
 	var parts []string
+	separator := "; "
 	for i, cell := range cells {
+		if strings.Contains(cell, ";") {
+			separator = ". "
+		}
 		if cell != "" {
 			parts = append(parts, strings.TrimSpace(columns[i]+" "+cell))
 		}
 	}
-	return strings.Join(parts, "; ") + "."
+	return strings.Join(parts, separator) + "."
 }
