@@ -155,8 +155,12 @@ func (s samples) add(unit string, figure float64) { s[unit] = append(s[unit], fi
 func (s samples) reportMedians(b *testing.B) {
 	// A zero hides the metric.
 	b.ReportMetric(0, "ns/op")
-	for unit, figures := range s {
-		slices.Sort(figures)
-		b.ReportMetric(figures[len(figures)/2], unit)
+	for unit := range s {
+		b.ReportMetric(s.median(unit), unit)
 	}
+}
+
+func (s samples) median(unit string) float64 {
+	slices.Sort(s[unit])
+	return s[unit][len(s[unit])/2]
 }

@@ -18,7 +18,8 @@ import (
 // Env holds the dialect and settings of a session. The zero value is conclave's dialect.
 type Env struct {
 	Postgres bool
-	// IsClient is set for a connection to the server. It changes plans, and never results.
+	// IsClient is set for a connection to the server. Its scans are read in pages, so that other
+	// connections run in between.
 	IsClient bool
 
 	// Database is the prefix of the names in the session's database; see package schema.
@@ -42,10 +43,6 @@ type Env struct {
 	// Virtual returns a table that is computed, or nil.
 	Virtual func(schema, name string) *Virtual
 }
-
-// PlansForLargeTables reports whether a statement may dive into indexes, swap joins and scan in
-// pages, which takes more key operations on a small table.
-func (e *Env) PlansForLargeTables() bool { return e.IsClient }
 
 // Schemas returns the search path.
 func (e *Env) Schemas() []string {

@@ -44,7 +44,7 @@ func stopReading(o operator) {
 		stopReading(o.input)
 	case *limit:
 		stopReading(o.input)
-	case *appended:
+	case *extremes:
 		stopReading(o.current)
 	case *recursiveUnion:
 		stopReading(o.input)

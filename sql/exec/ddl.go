@@ -329,7 +329,7 @@ func (d *definer) createTableAs() {
 		return
 	}
 	t := d.edits[0].after
-	d.plan = plan.Build(bound, d.Env.PlansForLargeTables())
+	d.plan = plan.Build(bound, !d.Catalog.Shared)
 	d.slots, d.Tag = make([]types.Value, bound.Slots), "SELECT"
 	d.insertRows(t, t.Visible(), nil, true)
 	in := d.root.(*insert)

@@ -110,15 +110,17 @@ func (x *explainer) walk(n plan.Node, lockNode *plan.Lock) {
 	case *plan.Limit:
 		x.walk(n.Input, lockNode)
 	case *plan.Group:
-		x.walk(n.Input, lockNode)
+		if n.Fallback != nil {
+			x.walk(n.Fallback, lockNode)
+		} else {
+			x.walk(n.Input, lockNode)
+		}
 		x.addClientWork("aggregates")
 	case *plan.Sort:
 		x.walk(n.Input, lockNode)
 		x.addClientWork("sorts")
-	case *plan.Append:
-		for _, input := range n.Inputs {
-			x.walk(input, lockNode)
-		}
+	case *plan.Extremes:
+		x.walk(n.Whole, lockNode)
 	case *plan.Distinct:
 		x.walk(n.Input, lockNode)
 		x.addClientWork("deduplicates")

@@ -67,7 +67,7 @@ func TestCombinationsOfInLists(t *testing.T) {
 	for sizes, want := range map[[2]int]int{
 		{100, 100}: 2, {100, 101}: 1, {1, 10_001}: 2, {10_001, 1}: 2, {2, 5001}: 1, {5001, 2}: 1,
 	} {
-		p := s.plan(fmt.Sprintf("SELECT v FROM d WHERE p IN (%s) AND q IN (%s)", list(sizes[0]), list(sizes[1])), false)
+		p := s.plan(fmt.Sprintf("SELECT v FROM d WHERE p IN (%s) AND q IN (%s)", list(sizes[0]), list(sizes[1])))
 		if got := len(p.Root.(*plan.Scan).Equal); got != want {
 			t.Errorf("%v: the index serves %d columns", sizes, got)
 		}
@@ -77,7 +77,7 @@ func TestCombinationsOfInLists(t *testing.T) {
 // A lock is a statement's only source of rows below any operator with one input.
 func TestLockAsTheOnlySource(t *testing.T) {
 	lock := new(plan.Lock)
-	p := newMapStore(t, false, engine.TxnOptions{}).plan("SELECT 1", false)
+	p := newMapStore(t, false, engine.TxnOptions{}).plan("SELECT 1")
 	for _, input := range []plan.Node{lock, new(plan.Lock), &plan.Join{Left: lock}} {
 		p.Root = &plan.Write{Input: &plan.Project{Input: &plan.Limit{
 			Input: &plan.Sort{Input: &plan.Filter{Input: &plan.Group{Input: input}}},

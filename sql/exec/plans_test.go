@@ -139,7 +139,7 @@ func (s *mapStore) work(query string, isClient bool) (result string, w work) {
 }
 
 // compareWithFullScans checks that a query returns the rows that it does if it reads whole tables in the
-// order of FROM. It returns the work of that, and of the plans for a script and for a client.
+// order of FROM. It returns the work of that, and of its plan in a script and for a client.
 func (s *mapStore) compareWithFullScans(template string) (full work, planned [2]work) {
 	query := asPlanned(template)
 	want, full := s.work(asScanned(template), false)
@@ -153,15 +153,15 @@ func (s *mapStore) compareWithFullScans(template string) (full work, planned [2]
 }
 
 // maxCost returns how many times the work of full scans a query may do, apart from its locks. At worst a
-// plan gets each row through an index. A client's plan does that only to read in the order of the index, for
+// plan gets each row through an index. A plan does that only to read in the order of the index, for
 // the parts of an OR, for the lookups of a join or a subquery, and with SKIP LOCKED or NOWAIT, where the locks
 // of the table's other rows must have no effect.
-func (s *mapStore) maxCost(template string, isClient bool) int {
+func (s *mapStore) maxCost(template string) int {
 	parts := map[string]int{}
-	countSteps(reflect.ValueOf(s.plan(asPlanned(template), isClient)), "", parts)
+	countSteps(reflect.ValueOf(s.plan(asPlanned(template))), "", parts)
 	indexReads := parts["Scan.Order"] + parts["Scan.Alternatives"] + parts["Join.Lookup"] + parts["Scan.IsRepeated"]
 	avoidsWaits := strings.Contains(template, "SKIP LOCKED") || strings.Contains(template, "NOWAIT")
-	if isClient && indexReads == 0 && !avoidsWaits {
+	if indexReads == 0 && !avoidsWaits {
 		return 5
 	}
 	return 24
@@ -172,7 +172,7 @@ func (s *mapStore) maxCost(template string, isClient bool) int {
 func TestPlansAgreeWithFullScans(t *testing.T) {
 	testsize.NeedFull(t)
 	s := newPlannedStore(t)
-	steps := [2]map[string]int{{}, {}}
+	steps := map[string]int{}
 	var b strings.Builder
 	b.WriteString("# {operations locks keys polls} for a script, and for a client of the server\n")
 	for n, template := range slices.Concat(plannedQueries, typedQueries) {
@@ -193,13 +193,15 @@ func TestPlansAgreeWithFullScans(t *testing.T) {
 				t.Log(query, planned)
 			}
 			for k, w := range planned {
-				if isLarge && w.cost()-16*w.locks > s.maxCost(query, k == 1)*full.cost()+4096*full.polls {
+				if isLarge && w.cost()-16*w.locks > s.maxCost(query)*full.cost()+4096*full.polls {
 					t.Errorf("%s\ndoes %+v, and with full scans %+v", query, w, full)
 				}
 				if i < counted {
 					sums[k] = sums[k].plus(w)
-					countSteps(reflect.ValueOf(s.plan(asPlanned(query), k == 1)), "", steps[k])
 				}
+			}
+			if i < counted {
+				countSteps(reflect.ValueOf(s.plan(asPlanned(query))), "", steps)
 			}
 		}
 		fmt.Fprintf(&b, "%.90s\n    %v %v\n", template, sums[0], sums[1])
@@ -231,7 +233,7 @@ func TestPlansOnASharedStore(t *testing.T) {
 // file counts the parts of their plans, and the indexes that those use.
 func TestPartsOfManyPlans(t *testing.T) {
 	testsize.NeedFull(t)
-	s, steps := newPlannedStore(t), [2]map[string]int{{}, {}}
+	s, steps := newPlannedStore(t), map[string]int{}
 	for _, template := range slices.Concat(plannedQueries, typedQueries) {
 		random := rand.New(rand.NewPCG(uint64(crc32.ChecksumIEEE([]byte(template))), 2))
 		queries, expanded := map[string]bool{}, asPlanned(templateParts.Replace(template))
@@ -239,18 +241,16 @@ func TestPartsOfManyPlans(t *testing.T) {
 			queries[chooseAmong(expanded, random)] = true
 		}
 		for query := range queries {
-			for k := range steps {
-				countSteps(reflect.ValueOf(s.plan(query, k == 1)), "", steps[k])
-			}
+			countSteps(reflect.ValueOf(s.plan(query)), "", steps)
 		}
 	}
 	golden.Hold(t, "testdata/plan_parts.golden", listSteps(steps))
 }
 
-func listSteps(steps [2]map[string]int) string {
+func listSteps(steps map[string]int) string {
 	text := "# How often the plans have each part\n"
-	for _, name := range slices.Sorted(maps.Keys(steps[1])) {
-		text += fmt.Sprintln(name, steps[0][name], steps[1][name])
+	for _, name := range slices.Sorted(maps.Keys(steps)) {
+		text += fmt.Sprintln(name, steps[name])
 	}
 	return text
 }

@@ -16,6 +16,7 @@ import (
 // group computes GROUP BY and the aggregates.
 type group struct {
 	*bind.Query
+	node        *plan.Group
 	input       input
 	byKey       map[string]*groupState
 	groups      []*groupState
@@ -25,9 +26,9 @@ type group struct {
 	// If isStreaming is set, a group is returned at the first row of the next, which is then pending.
 	isStreaming    bool
 	pending        types.Row
-	fallback       plan.Node // see plan.Group
-	hasFallenBack  bool
-	rows, returned int // the numbers of rows and groups that have been streamed
+	hasFallenBack  bool  // the input is node.Fallback
+	onTrial        *scan // that input, if it is read only because it may be small
+	rows, returned int   // the numbers of rows and groups that have been streamed
 }
 
 // maxStreamedRows is the number of rows after which a group operator turns to its fallback.
@@ -40,15 +41,36 @@ type groupState struct {
 	collected    [][]types.Row // the arguments of each aggregate with DISTINCT or ORDER BY
 }
 
+// openGroup opens a group operator. If it has a fallback, that is tried first.
+func (r *Executor) openGroup(n *plan.Group) *group {
+	g := &group{Query: n.Query, node: n}
+	if n.Fallback != nil {
+		g.onTrial = r.openOnTrial(n.Fallback)
+	}
+	if g.onTrial == nil {
+		g.openInput(r)
+		return g
+	}
+	g.input.operator = g.onTrial
+	g.hasFallenBack = true
+	return g
+}
+
+// openInput starts the operator on the input of its plan.
+func (g *group) openInput(r *Executor) {
+	*g = group{Query: g.Query, node: g.node, isStreaming: g.node.IsStreaming}
+	g.input.operator = r.open(g.node.Input)
+}
+
 func (g *group) next(r *Executor) bool {
 	if g.pending != nil {
 		copy(r.row(g.Range), g.pending)
 		g.pending = nil
 	}
 	for !g.isInputDone && g.input.peek(r) {
-		if g.fallback != nil && g.rows > maxStreamedRows {
-			*g = group{Query: g.Query, input: input{operator: r.open(g.fallback)}, returned: g.returned,
-				hasFallenBack: true}
+		if g.isStreaming && g.node.Fallback != nil && g.rows > maxStreamedRows {
+			*g = group{Query: g.Query, node: g.node, returned: g.returned, hasFallenBack: true}
+			g.input.operator = r.open(g.node.Fallback)
 			continue
 		}
 		if g.isStreaming && len(g.groups) > 0 && g.groups[0].key[0].Compare(r.slots[g.GroupBy[0].Slot]) != 0 {
@@ -65,6 +87,10 @@ func (g *group) next(r *Executor) bool {
 	}
 	if r.halted {
 		return false
+	}
+	if g.onTrial != nil && g.onTrial.hasOverflowed {
+		g.openInput(r)
+		return g.next(r)
 	}
 	if !g.isInputDone {
 		// Without GROUP BY there is one group, even if there are no rows.

@@ -41,14 +41,14 @@ func (r *Executor) open(n plan.Node) operator {
 		r.noteDirectLocks(n)
 		return r.openLock(n)
 	case *plan.Group:
-		return &group{Query: n.Query, isStreaming: n.IsStreaming, fallback: n.Fallback, input: input{operator: r.open(n.Input)}}
+		return r.openGroup(n)
 	case *plan.Expand:
 		return &expand{calls: n.Calls, input: input{operator: r.open(n.Input)}}
 	case *plan.Sort:
 		r.hasSorter = true
 		return &sorter{Sort: n, input: r.open(n.Input)}
-	case *plan.Append:
-		return &appended{rest: n.Inputs}
+	case *plan.Extremes:
+		return &extremes{whole: r.openOnTrial(n.Whole), ends: n.Ends}
 	case *plan.Distinct:
 		return &distinct{input: r.open(n.Input), slots: n.Slots, seen: map[string]bool{}}
 	case *plan.Limit:
@@ -163,22 +163,6 @@ func (p *project) next(r *Executor) bool {
 	}
 	p.done = 0
 	return p.input.consume(r)
-}
-
-// appended returns the rows of its inputs, one input after the other.
-type appended struct {
-	rest    []plan.Node
-	current operator
-}
-
-func (a *appended) next(r *Executor) bool {
-	for a.current == nil || !a.current.next(r) {
-		if r.halted || len(a.rest) == 0 {
-			return false
-		}
-		a.current, a.rest = r.open(a.rest[0]), a.rest[1:]
-	}
-	return true
 }
 
 // hashSlots returns a map key for some slots. It is valid until the next hashSlots or hashKey.

@@ -78,7 +78,7 @@ type reader struct {
 // not hold up other connections.
 func (rd *reader) pageForServer(r *Executor) {
 	switch {
-	case !r.Env.PlansForLargeTables() || r.Catalog.Shared || rd.index != &rd.table.Key:
+	case !r.Env.IsClient || r.Catalog.Shared || rd.index != &rd.table.Key:
 	case rd.takesLocks && !rd.locking.Skip:
 		rd.page, rd.pagesLocks = lockingPageSize, true
 	case !rd.takesLocks:
@@ -170,7 +170,7 @@ func (rd *reader) queueReads(r *Executor) {
 	if rd.page > 0 {
 		n = min(n, rd.page)
 	}
-	if rd.walker != nil && r.isOnServer() {
+	if rd.walker != nil {
 		n = rd.walker.nextBatch(n)
 	}
 	r.ops = slices.Grow(r.ops, n+len(rd.spans))

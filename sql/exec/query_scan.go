@@ -30,7 +30,10 @@ type scan struct {
 
 	alternative int // the element of Alternatives that the reader reads
 	dive        dive
-	merge       *merge // if set, the rows come from several readers
+	trial       *trial // if set, the scan has returned no row yet, and its reads are limited
+	// hasOverflowed is set once a trial has found too many keys.
+	hasOverflowed bool
+	merge         *merge // if set, the rows come from several readers
 	// fallback is read in place of an ordered candidate whose first rows all fail the filter.
 	fallback *plan.Scan
 	rejected int
@@ -85,7 +88,7 @@ func (s *scan) skipUnusedColumns(r *Executor) {
 	for _, c := range t.Key.Columns {
 		in.skipped &^= 1 << c
 	}
-	in.mayReadIndexOnly = r.Env.PlansForLargeTables() && !r.Catalog.Shared
+	in.mayReadIndexOnly = !r.Catalog.Shared
 	// A program that embeds the engine can write keys without telling the catalog.
 	areRowsValid := r.isOnServer() && catalog.HasOnlyValidRows(r.Catalog)
 	in.trustsRows = areRowsValid && in.skipped != 0 && !t.ByColumn
@@ -114,7 +117,7 @@ func (r *Executor) reopen(old operator, n plan.Node) operator {
 // choose decides once between the copy and the candidates. It can halt the run.
 func (s *scan) choose(r *Executor) {
 	in := &s.reader
-	if s.dive.isDone || s.copy != nil || in.takesLocks || r.Inspects() {
+	if s.dive.isDone || s.trial != nil || s.copy != nil || in.takesLocks || r.Inspects() {
 		return
 	}
 	if c := in.repeats; c != nil && !in.locking.For && s.dive.limit == 0 {
@@ -127,6 +130,10 @@ func (s *scan) choose(r *Executor) {
 		c.indexRuns++
 	}
 	if s.Candidates != nil && !r.Catalog.Shared {
+		if s.dive.limit == 0 && canLimitReads(s.Scan) {
+			s.trial = &trial{reader: *in}
+			return
+		}
 		chosen := s.dive.choose(r, s)
 		if chosen == nil {
 			return
@@ -163,6 +170,9 @@ func (s *scan) start(r *Executor) {
 		return
 	}
 	in.spans = r.spansOf(s.inline[:0], t, &s.Access)
+	if s.trial != nil {
+		s.trial.numSpans = len(in.spans)
+	}
 	if s.Order != nil {
 		s.startWalk(r)
 		return
@@ -236,6 +246,15 @@ func (s *scan) next(r *Executor) bool {
 		s.copy, s.reader.merged = s.sharedCopy(), nil
 		s.start(r)
 		if r.halted {
+			return false
+		}
+	}
+	if t := s.trial; t != nil {
+		s.hasRow = s.readOnTrial(r)
+		if s.hasOverflowed {
+			return !t.endsScan && s.next(r)
+		} else if !s.hasRow {
+			s.resolveSubqueries(r)
 			return false
 		}
 	}

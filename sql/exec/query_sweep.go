@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"math"
 	"slices"
 
 	"conclave/engine"
@@ -36,13 +37,13 @@ const (
 	skippedRowsPerGet = 32
 )
 
-// trySweep gives the reader a sweep, if a client's scan reads a secondary index.
+// trySweep gives the reader a sweep, if the scan reads a secondary index.
 func (s *scan) trySweep(r *Executor) {
 	in, t := &s.reader, s.Table
 	mayBeLarge := in.index != &t.Key && !s.IsPointLookup() && !t.ByColumn
 	// Other rows of the table must have no effect on the statement.
 	mayReadOthers := !in.locking.NoWait && !in.locking.Skip && !slices.ContainsFunc(s.Filter, (*bind.Expr).IsVolatile)
-	if mayBeLarge && mayReadOthers && r.Env.PlansForLargeTables() && !r.Catalog.Shared && !r.Inspects() {
+	if mayBeLarge && mayReadOthers && !r.Catalog.Shared && !r.Inspects() {
 		in.sweep, in.spans = &sweep{spans: in.spans, rest: schema.PrefixSpan(t.Key.Prefix())}, nil
 	}
 }
@@ -82,6 +83,9 @@ func (w *sweep) fill(r *Executor, rd *reader) bool {
 	}
 	op := rd.readOp(r, *w.span())
 	op.Limit = w.limit
+	if !w.isInTable && !r.Env.IsClient { // a script reads each span of the index with one plain scan
+		w.limit, op.Limit = math.MaxInt, 0
+	}
 	r.enqueue(op)
 	return false
 }

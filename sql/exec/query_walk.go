@@ -23,6 +23,7 @@ type walker struct {
 	fetched   int // the number of rows that nextBatch has allowed so far
 	isWaiting bool
 	hasRead   bool          // a scan has found keys
+	isLarge   bool          // a scan has filled its page
 	stringAt  int           // with SortsStrings, the offset of the string in the keys
 	ties      []engine.Pair // in reverse, the entries with the latest values, which may be incomplete
 
@@ -64,12 +65,21 @@ func (rd *reader) walk(n *plan.Scan, spans, nulls []schema.Span) {
 		if len(nulls) > 0 && (w.NullsLast || w.SortsStrings || w.ByPrefix && len(w.Presorted) == 1) {
 			w.nulls = nulls[0]
 		}
-		w.push(w.ascendingParts()...)
+		if w.SortsStrings { // see receiveWhole
+			w.push(walkPart{span: w.span})
+		} else {
+			w.setParts(w.ascendingParts())
+		}
 	}
+	rd.walker, rd.spans, rd.page = w, nil, w.page
+}
+
+// setParts gives the walker its parts, which are in ascending order.
+func (w *walker) setParts(parts []walkPart) {
+	w.push(parts...)
 	if !w.IsReverse {
 		slices.Reverse(w.parts)
 	}
-	rd.walker, rd.spans, rd.page = w, nil, w.page
 }
 
 // ascendingParts divides the walker's whole span into parts in ascending order.
@@ -138,8 +148,12 @@ func (w *walker) fill(r *Executor, rd *reader) bool {
 }
 
 // nextBatch returns how many rows to get next, of those whose keys are available. A LIMIT may need
-// only the first, so the batches start with one row, and grow with the number that have been needed.
+// only the first, so in a large index the batches start with one row, and grow with the number that have
+// been needed.
 func (w *walker) nextBatch(available int) int {
+	if !w.isLarge {
+		return available
+	}
 	n := min(available, 1+w.fetched/2)
 	w.fetched += n
 	return n
@@ -156,7 +170,13 @@ func (w *walker) receive(r *Executor) {
 	if len(pairs) == 0 {
 		return
 	}
+	isFirstPage := !w.hasRead
 	w.hasRead = true
+	w.isLarge = w.isLarge || len(pairs) >= w.page
+	if w.SortsStrings && isFirstPage {
+		w.receiveWhole(pairs)
+		return
+	}
 	rest := make([]walkPart, 0, 2) // in ascending order
 	switch {
 	case len(pairs) < w.page:

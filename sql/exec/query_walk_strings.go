@@ -12,6 +12,24 @@ import (
 // of order wherever a string has a byte up to '/': "a b/" sorts before "a/". With Order.SortsStrings a
 // walker restores the order. It sorts each page, and splits the span at the page's last string.
 
+// receiveWhole takes the walker's first page, which is from the start of its whole span. That saves a small
+// index a scan for each of its parts. A full page is dropped, because the strings that follow it may sort first.
+func (w *walker) receiveWhole(page []engine.Pair) {
+	parts := w.ascendingParts()
+	for i := 0; i < len(parts) && !w.isLarge; i++ {
+		isOutside := func(p engine.Pair) bool { return p.Key < parts[i].span.From || p.Key >= parts[i].span.To }
+		pairs := slices.DeleteFunc(slices.Clone(page), isOutside)
+		if parts[i].unsortedFrom > 0 {
+			sortByString(pairs, w.stringAt)
+		}
+		if w.IsReverse {
+			slices.Reverse(pairs)
+		}
+		parts[i] = walkPart{pairs: pairs}
+	}
+	w.setParts(parts)
+}
+
 // splitAt divides the keys of part from prefix on into parts whose strings are in ascending order.
 func (part walkPart) splitAt(prefix string) (parts []walkPart) {
 	add := func(from, to string, unsortedFrom int) {

@@ -422,7 +422,7 @@ func (r *Executor) buildPlan() plan.Plan {
 	if cache != nil && cache.add(r, bound) {
 		return r.cached.plan
 	}
-	planned := plan.Build(bound, r.Env.PlansForLargeTables())
+	planned := plan.Build(bound, !r.Catalog.Shared)
 	if p != nil {
 		p.plan, p.zone = planned, r.Env.Zone
 		p.Params = bound.Params

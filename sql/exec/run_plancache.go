@@ -45,13 +45,12 @@ type cachedPlan struct {
 // envKey is the part of a builtin.Env on which the binding of a cached plan depends.
 type envKey struct {
 	isPostgres   bool
-	isClient     bool
 	hasFunctions bool // it can hide built-in functions
 	zone         *time.Location
 }
 
 func (r *Executor) envKey() envKey {
-	return envKey{r.Env.Postgres, r.Env.IsClient, r.Env.Functions != nil, r.Env.Zone}
+	return envKey{r.Env.Postgres, r.Env.Functions != nil, r.Env.Zone}
 }
 
 // maySharePlan reports whether the statement has a shape, and its transaction has no uncommitted
@@ -109,7 +108,7 @@ func (c *plans) add(r *Executor, bound *bind.Statement) bool {
 	}
 	e := &cachedPlan{shape: shape, env: r.envKey()}
 	e.literals, r.args = bind.Parameterize(bound, r.Statement, &e.shape)
-	e.plan, r.cached = plan.Build(bound, r.Env.PlansForLargeTables()), e
+	e.plan, r.cached = plan.Build(bound, !r.Catalog.Shared), e
 	i := c.find(r) // an entry for an earlier schema is replaced
 	if i < 0 {
 		i = c.added % len(c.entries)

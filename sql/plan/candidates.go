@@ -14,7 +14,7 @@ func (p planner) scan(r *bind.Relation, terms []*bind.Expr) *Scan {
 	switch {
 	case s.Score() == 0:
 		s.Alternatives = alternatives(r, terms)
-	case p.isForServer && !s.IsPointLookup() && !s.Exact:
+	case !s.IsPointLookup() && !s.Exact:
 		s.Candidates = s.otherAccesses()
 		for _, c := range append(slices.Clip(s.Candidates), s) {
 			c.testIndexTermsFirst()

@@ -19,34 +19,43 @@
 //
 // A LIMIT stops a scan early if ORDER BY starts with the columns of an index, forward or in reverse.
 // That includes the first table of a join, DISTINCT, a GROUP BY of that column, and a min or max.
-// Rows that the index leaves tied are sorted in groups. In a script, it orders a string only up to its
-// first space or punctuation mark. A query that locks rows, under a LIMIT or an EXISTS, locks them one by
-// one as they are read.
+// The spans of an IN are merged in that order, and the walk of an index on a string restores the exact
+// order of the strings (exec/query_walk_strings.go). Rows that the index leaves tied are sorted in groups.
+// A query that locks rows, under a LIMIT or an EXISTS, locks them one by one as they are read.
 //
 // # Joins and subqueries
 //
-// Two tables are joined in the order of FROM. Of more, those come first that a condition filters or
-// that give at most one row. If a condition narrows an index of the right table, the first 200 left
+// Two tables are joined in the order of FROM, unless reading the second first lets the matches in the
+// first be looked up. The same holds for the table of an EXISTS. Of more tables, those come first that a
+// condition filters or that give at most one row. A LEFT JOIN whose NULLs WHERE rejects is an inner join.
+//
+// If a condition narrows an index of the right table, the first 200 left
 // rows look up their matches; otherwise the right side is read into a hash table. Without an
 // equality the lookups go on, unless the right side has at most 100 rows. A correlated
 // subquery changes to a copy of its table once that is cheaper (exec/query_table_copy.go).
 //
-// # Plans for large tables
+// # Small and large tables
 //
-// Only the server does the following, which takes more operations on a small table:
+// Scripts and the server get the same plans. Where a plan for large tables takes more operations, the
+// executor starts with a plain scan, and changes over only if that finds 64 keys (exec/query_trial.go):
 //
-//   - If several indexes fit, it counts their entries in growing steps, and uses the one with the
+//   - If several indexes fit, it then counts their entries in growing steps, and uses the one with the
 //     fewest. With a LIMIT and over 1,024 entries in each, it uses one that gives the order.
+//   - It scans once for each of several min and max.
+//   - It reads the groups of a GROUP BY on a string with LIMIT in the order of an index.
+//
+// The reads of a secondary index also depend on how many entries they find:
+//
 //   - If 128 rows or more match in a secondary index, it also scans the table, and takes the rows from
 //     whichever of the two ends first. It scans for matches that lie close together (exec/query_sweep.go).
 //   - A SELECT without locks that reads 32 entries or more of an index takes its rows from them,
 //     if they have all the columns that it needs (exec/query_index_only.go). These columns must be
 //     integers, text, booleans, UUIDs or dates.
-//   - It reads an index on a string in the exact order of the strings (exec/query_walk_strings.go).
-//   - When it reads a secondary index in order, it gets the rows in batches that grow from one.
-//   - It merges the spans of an IN in the order of their index.
-//   - Of two tables it reads the second first, if the matches in the first can then be looked up.
-//     The same holds for the table of an EXISTS.
-//   - It turns a LEFT JOIN whose NULLs WHERE rejects into an inner join.
-//   - It scans once for each of several min and max.
+//   - When it reads a large index in order, it gets the rows in batches that grow from one.
+//
+// # PostgreSQL and etcd
+//
+// Under READ COMMITTED, each read of these stores has its own snapshot. So they get none of the plans that
+// divide one read of a table into several: those of the last section, the merge of the spans of an IN, and the
+// exact order of strings. An index then orders a string only up to its first space or punctuation mark.
 package plan

@@ -51,7 +51,7 @@ func (p planner) innerJoins(list []*bind.Relation, terms []*bind.Expr) Node {
 
 // shouldSwap reports whether to read b first and look up the matches in a, in place of reading all of a.
 func (p planner) shouldSwap(a, b *bind.Relation, terms []*bind.Expr) bool {
-	if !p.isForServer || a.Table == nil {
+	if a.Table == nil {
 		return false
 	}
 	dependsOnA := slices.ContainsFunc(b.Outer, a.Has)
@@ -98,7 +98,7 @@ func (s *Scan) isOpenEnded() bool { return len(s.Equal) == 0 && len(s.Bounds) ==
 // no index narrows the first.
 func (p planner) swappedForOrder(q *bind.Query, n Node) *bind.Relation {
 	j, _ := n.(*Join)
-	if j == nil || !p.isForServer || p.first != nil || q.Order == nil || q.From.Join != "INNER" {
+	if j == nil || p.first != nil || q.Order == nil || q.From.Join != "INNER" {
 		return nil
 	}
 	left, _ := j.Left.(*Scan)

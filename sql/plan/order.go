@@ -219,13 +219,13 @@ func (c column) impliedBound(e *bind.Expr, strict, weak parse.Op) *bind.Expr {
 }
 
 // extremes returns the rows that decide a query whose only aggregates are the min and max of columns,
-// or nil unless indexes give them all. Only a server scans more than once for that: on PostgreSQL and
-// etcd, each scan under READ COMMITTED has its own snapshot.
+// or nil unless indexes give them all. Several aggregates need one snapshot for their scans, which could
+// otherwise find a minimum above the maximum.
 func (p planner) extremes(q *bind.Query, scan *Scan) Node {
 	if len(q.Aggregates) == 0 || q.Lock != nil {
 		return nil
 	}
-	mayRepeatScan := p.isForServer && !slices.ContainsFunc(scan.Filter, (*bind.Expr).IsVolatile)
+	mayRepeatScan := p.hasOneSnapshot && !slices.ContainsFunc(scan.Filter, (*bind.Expr).IsVolatile)
 	if len(q.Aggregates) > 1 && !mayRepeatScan {
 		return nil
 	}
@@ -255,7 +255,7 @@ func (p planner) extremes(q *bind.Query, scan *Scan) Node {
 	if len(rows) == 1 {
 		return rows[0]
 	}
-	return &Append{rows}
+	return &Extremes{Whole: scan, Ends: rows}
 }
 
 var one = &bind.Expr{Op: bind.Const, Value: types.OfInt(1)}
@@ -309,15 +309,15 @@ func (s *Scan) isSorted() bool {
 	return s.Order != nil && s.Order.Presorted == nil && s.Candidates == nil && !s.IsRepeated
 }
 
-// preferOrder is readInOrder. For a server it adds an access that may read more rows to the candidates.
+// preferOrder is readInOrder, and adds an access that may read more rows to the candidates.
 func (p planner) preferOrder(s *Scan, order []sortColumn) {
-	maxMerged := 0
-	if p.isForServer && p.of.Lock != nil { // a queue's finished rows pile up, so a walk would pass many
+	maxMerged := 16
+	if !p.hasOneSnapshot {
+		maxMerged = 0
+	} else if p.of.Lock != nil { // a queue's finished rows pile up, so a walk would pass many
 		maxMerged = maxSpans
-	} else if p.isForServer {
-		maxMerged = 16
 	}
-	if ordered := s.readInOrder(order, maxMerged, p.isForServer); ordered != nil && p.isForServer && !s.IsPointLookup() {
+	if ordered := s.readInOrder(order, maxMerged, p.hasOneSnapshot); ordered != nil && !s.IsPointLookup() {
 		s.Candidates = append(slices.Clip(s.Candidates), ordered)
 	}
 }
@@ -326,11 +326,11 @@ func (p planner) preferOrder(s *Scan, order []sortColumn) {
 // the order of the primary key satisfies the query. It reports whether no sort is needed now.
 func (p planner) readFirstRows(q *bind.Query, s *Scan, inKeyOrder bool) (isSorted bool) {
 	switch {
-	case q.Order == nil && p.isForServer && s.canReadInAnyOrder() && isInFrom(q.From, s.Relation):
+	case q.Order == nil && s.canReadInAnyOrder() && isInFrom(q.From, s.Relation):
 		unsorted := s.through(s.Access)
 		unsorted.Order = &Order{IsAny: true}
 		s.Candidates = append(s.Candidates, unsorted)
-	case q.Order == nil && q.Lock != nil && p.isForServer && !s.IsOneSpan(): // a queue without an order
+	case q.Order == nil && q.Lock != nil && !s.IsOneSpan(): // a queue without an order
 		p.preferOrder(s, []sortColumn{{column: s.Table.Key.Columns[0]}})
 	default:
 		p.preferOrder(s, sortColumns(q, s))
@@ -349,7 +349,7 @@ func (p planner) readsGroupsInOrder(q *bind.Query, s *Scan, hasJoin bool) bool {
 	if order[0].column < 0 || !(column{s.Relation, s.Lo + order[0].column}).is(q.GroupBy[0]) {
 		return false
 	}
-	mayRestart := p.isForServer && !hasJoin && !q.IsVolatile() // see Group.Fallback
+	mayRestart := p.hasOneSnapshot && !hasJoin && !q.IsVolatile() // see Group.Fallback
 	if own.readInOrder(order, 0, mayRestart); !own.isSorted() {
 		return false
 	}

@@ -125,8 +125,8 @@ type Group struct {
 	// IsStreaming is set if the rows of each group are adjacent. The groups then keep their order.
 	IsStreaming bool
 	// Fallback, if set, has the rows of Input in any order. It takes the place of an input that is read
-	// row by row through an index, once the groups have turned out to be large or many.
-	Fallback Node
+	// row by row through an index, if it has few rows, or once the groups have turned out to be large or many.
+	Fallback *Scan
 }
 
 // Expand repeats each row for the values of set-returning functions. Input may be nil.
@@ -153,8 +153,12 @@ type Sort struct {
 	First *bind.Relation
 }
 
-// Append passes the rows of each input in turn.
-type Append struct{ Inputs []Node }
+// Extremes passes the rows that decide several calls of min and max: those of Whole if they are few, and
+// otherwise those of each of Ends in turn.
+type Extremes struct {
+	Whole *Scan
+	Ends  []Node
+}
 
 // Distinct passes the first of the rows that are equal in some slots.
 type Distinct struct {
@@ -180,10 +184,11 @@ type Write struct {
 	Input Node
 }
 
-// Build plans a statement. isForServer says that a client of the server has sent it.
-func Build(st *bind.Statement, isForServer bool) Plan {
+// Build plans a statement. hasOneSnapshot says that the store gives all reads of a statement the same
+// snapshot, which PostgreSQL and etcd do not under READ COMMITTED.
+func Build(st *bind.Statement, hasOneSnapshot bool) Plan {
 	p := Plan{Statement: st, Subplans: make([]Node, len(st.Subqueries))}
-	pl := planner{plan: &p, isForServer: isForServer, uses: make([]cteUse, len(st.Subqueries))}
+	pl := planner{plan: &p, hasOneSnapshot: hasOneSnapshot, uses: make([]cteUse, len(st.Subqueries))}
 	p.Root = pl.query(st.Query)
 	for id, q := range slices.Backward(st.Subqueries) { // a query is after the elements of WITH that it reads
 		pl.mayStopEarly = pl.uses[id].mayStopEarly || q.IsExistence
@@ -223,9 +228,9 @@ func (p *Plan) ReadsOnly(l *Lock) bool {
 // planner has the state of the planning of one query.
 type planner struct {
 	plan *Plan
-	// isForServer allows plans that suit large tables, but have more key operations for small ones.
-	isForServer bool
-	of          *bind.Query // the query that is being planned
+	// hasOneSnapshot allows plans that divide one read of a table into several.
+	hasOneSnapshot bool
+	of             *bind.Query // the query that is being planned
 	// isLimited is set for a subquery in FROM of which the enclosing query takes only the first rows.
 	isLimited bool
 	// first, if not nil, is the relation with which a join of two should start.
@@ -283,7 +288,7 @@ func (p planner) from(q *bind.Query, terms []*bind.Expr, limit *Limit) (n Node, 
 				return swapped, ok
 			}
 		}
-	case acceptsAnyRow && p.isForServer && q.Lock == nil:
+	case acceptsAnyRow && q.Lock == nil:
 		first.readAnyRow()
 	}
 	needsNoSort := inOrder || (q.Order == nil && !q.IsGrouped)
@@ -312,7 +317,7 @@ func (p planner) query(q *bind.Query, terms ...*bind.Expr) Node {
 	if q.IsGrouped {
 		g := &Group{Input: expand(p.lock(n, q, scan), q, true), Query: q, IsStreaming: inOrder}
 		if inOrder && first.Order.SortsStrings && first.Index != &first.Table.Key {
-			g.Fallback = p.relation(q.From, terms)
+			g.Fallback = p.relation(q.From, terms).(*Scan)
 		}
 		n = filter(g, bind.Terms(nil, q.Having))
 	}
@@ -445,7 +450,7 @@ func (p planner) relation(r *bind.Relation, terms []*bind.Expr) Node {
 		return filter(nil, terms)
 	case r.Table != nil:
 		s := p.scan(r, terms)
-		for i := 0; i < len(terms) && p.isForServer && s.Score() == 0; i++ {
+		for i := 0; i < len(terms) && s.Score() == 0; i++ {
 			if a, ok := p.accessByExists(r, terms[i]); ok {
 				s.Access = a
 			}
@@ -453,8 +458,7 @@ func (p planner) relation(r *bind.Relation, terms []*bind.Expr) Node {
 		return s
 	case r.Join == "INNER":
 		return p.innerJoins(flatten(r, nil, slices.Clip(terms)))
-	case r.Join == "LEFT" && p.isForServer && r.Left.Table != nil && r.Right.Table != nil &&
-		rejectsNulls(terms, r.Right):
+	case r.Join == "LEFT" && r.Left.Table != nil && r.Right.Table != nil && rejectsNulls(terms, r.Right):
 		return p.innerJoins([]*bind.Relation{r.Left, r.Right}, append(bind.Terms(nil, r.On), terms...))
 	case r.Join == "LEFT":
 		// Terms that read only the left side can be tested before the join. The others must see the

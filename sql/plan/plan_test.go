@@ -16,13 +16,13 @@ const tables = `CREATE TABLE a (x int, y int, code int UNIQUE, n int, PRIMARY KE
 	CREATE TABLE words (word text, n int, PRIMARY KEY (word, n))`
 
 // scansOf returns the scans of a query, in the order in which they first run.
-func scansOf(t *testing.T, sql string, isForServer bool) []*plan.Scan {
+func scansOf(t *testing.T, sql string) []*plan.Scan {
 	t.Helper()
 	st, err := bindtest.Bind(t, tables, sql)
 	if err != nil {
 		t.Fatalf("%s: %v", sql, err)
 	}
-	return scansBelow(plan.Build(st, isForServer).Root)
+	return scansBelow(plan.Build(st, true).Root)
 }
 
 func scansBelow(n plan.Node) []*plan.Scan {
@@ -92,7 +92,7 @@ func TestChoiceOfIndex(t *testing.T) {
 		{"a pattern needs a prefix", "words WHERE word LIKE '_a'", "words()", false},
 		{"ILIKE is no bound", "words WHERE word ILIKE 'a%'", "words()", false},
 	} {
-		s := scansOf(t, "SELECT * FROM "+c.from, false)[0]
+		s := scansOf(t, "SELECT * FROM "+c.from)[0]
 		if got := describe(s); got != c.want || s.Exact != c.isExact {
 			t.Errorf("%s: got %s, exact %t; want %s, exact %t", c.rule, got, s.Exact, c.want, c.isExact)
 		}
@@ -101,23 +101,20 @@ func TestChoiceOfIndex(t *testing.T) {
 
 func TestJoinsAndSubqueries(t *testing.T) {
 	for _, c := range []struct {
-		rule, from  string
-		isForServer bool
-		want        string
+		rule, from, want string
 	}{
-		{"the right table is looked up", "a JOIN b ON id = n WHERE x < 9", false, "a(x<) b(id=)"},
-		{"a script keeps the order of FROM", "a JOIN b ON x = m WHERE id = 1", false, "a() b(id=)"},
-		{"the server reads the second table first", "a JOIN b ON x = m WHERE id = 1", true, "b(id=) a(x=)"},
-		{"ON does not narrow the preserved side", "a LEFT JOIN b ON m = n AND x = 1", true, "a() b()"},
-		{"WHERE does not narrow the nullable side", "a LEFT JOIN b ON m = n WHERE id IS NULL", true, "a() b()"},
-		{"rejecting NULLs makes an inner join", "a LEFT JOIN b ON x = m WHERE id = 1", true, "b(id=) a(x=)"},
-		{"ON narrows neither side of FULL", "a FULL JOIN b ON m = n AND id = 1", true, "a() b()"},
-		{"a comparison applies inside a subquery", "(SELECT * FROM b) s WHERE id = 1", false, "b(id=)"},
-		{"a comparison does not pass LIMIT", "(SELECT * FROM b LIMIT 5) s WHERE id = 1", false, "b()"},
-		{"a comparison does not pass OFFSET", "(SELECT * FROM b OFFSET 5) s WHERE id = 1", false, "b()"},
+		{"the right table is looked up", "a JOIN b ON id = n WHERE x < 9", "a(x<) b(id=)"},
+		{"the second table is read first", "a JOIN b ON x = m WHERE id = 1", "b(id=) a(x=)"},
+		{"ON does not narrow the preserved side", "a LEFT JOIN b ON m = n AND x = 1", "a() b()"},
+		{"WHERE does not narrow the nullable side", "a LEFT JOIN b ON m = n WHERE id IS NULL", "a() b()"},
+		{"rejecting NULLs makes an inner join", "a LEFT JOIN b ON x = m WHERE id = 1", "b(id=) a(x=)"},
+		{"ON narrows neither side of FULL", "a FULL JOIN b ON m = n AND id = 1", "a() b()"},
+		{"a comparison applies inside a subquery", "(SELECT * FROM b) s WHERE id = 1", "b(id=)"},
+		{"a comparison does not pass LIMIT", "(SELECT * FROM b LIMIT 5) s WHERE id = 1", "b()"},
+		{"a comparison does not pass OFFSET", "(SELECT * FROM b OFFSET 5) s WHERE id = 1", "b()"},
 	} {
 		var scans []string
-		for _, s := range scansOf(t, "SELECT * FROM "+c.from, c.isForServer) {
+		for _, s := range scansOf(t, "SELECT * FROM "+c.from) {
 			scans = append(scans, describe(s))
 		}
 		if got := strings.Join(scans, " "); got != c.want {
@@ -138,7 +135,7 @@ func TestLimitStopsAScan(t *testing.T) {
 		{"a second column gives no order", "SELECT * FROM a ORDER BY y LIMIT 1", false},
 		{"a sum needs all rows", "SELECT sum(id) FROM b LIMIT 1", false},
 	} {
-		s := scansOf(t, c.sql, false)[0]
+		s := scansOf(t, c.sql)[0]
 		if stopsEarly := s.StopsEarly || s.Order != nil; stopsEarly != c.stopsEarly {
 			t.Errorf("%s: StopsEarly is %t, and Order is %+v", c.rule, s.StopsEarly, s.Order)
 		}

@@ -35,7 +35,7 @@ func Bind(t testing.TB, definitions, sql string) (*bind.Statement, *sqlerr.Error
 		}
 		c.tables[table.Name] = table
 	}
-	return bind.Bind(mustParse(t, sql), c, &builtin.Env{Postgres: true, IsClient: true}, nil)
+	return bind.Bind(mustParse(t, sql), c, &builtin.Env{Postgres: true}, nil)
 }
 
 func mustParse(t testing.TB, sql string) *parse.Statement {
