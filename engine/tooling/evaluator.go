@@ -47,8 +47,9 @@ const (
 // writes that belong to that version, and the earlier writes of its own transaction.
 type Rows interface {
 	// Read returns the keys of a span that have a value, and at most limit of them unless that is 0.
-	// It returns false if the history lacks a value, or if the budget is spent.
-	Read(span Span, limit int) (pairs []Pair, isKnown bool)
+	// With isReverse they descend from its end. It returns false if the history lacks a value, or if
+	// the budget is spent.
+	Read(span Span, limit int, isReverse bool) (pairs []Pair, isKnown bool)
 	// Spend charges some rows of work to the budget, and reports whether that allows them.
 	Spend(rows int) bool
 	// WithVersion returns the Rows of the first version after the snapshot that has a value.

@@ -80,11 +80,24 @@ func (run *rerun) next() bool {
 }
 
 func (run *rerun) read(op *engine.Op) {
-	span := tooling.Span{From: op.Key, To: op.To}
-	if op.Kind == engine.OpGet {
-		span.To = op.Key + "\x00"
+	switch {
+	case op.Kind == engine.OpGet:
+		run.readKey(op.Key)
+	case op.Keys != nil:
+		for _, key := range *op.Keys {
+			run.readKey(key)
+		}
+	default:
+		run.readSpan(tooling.Span{From: op.Key, To: op.To}, op.Limit, op.Reverse)
 	}
-	pairs, isKnown := run.rows.Read(span, op.Limit)
+}
+
+func (run *rerun) readKey(key string) {
+	run.readSpan(tooling.Span{From: key, To: key + "\x00"}, 0, false)
+}
+
+func (run *rerun) readSpan(span tooling.Span, limit int, isReverse bool) {
+	pairs, isKnown := run.rows.Read(span, limit, isReverse)
 	if !isKnown {
 		run.giveUp()
 	}

@@ -67,3 +67,21 @@ func (l *lifetimes) first(from, to int32, during interval) (key int32, steps int
 	}
 	return to, steps
 }
+
+// last is first from the other end. If there is no such key, it returns one below from.
+func (l *lifetimes) last(from, to int32, during interval) (key int32, steps int) {
+	numLeaves := int32(len(l.nodes) / 2)
+	for key = to - 1; key >= from; steps++ {
+		node := numLeaves + key
+		if l.nodes[node].overlaps(during) {
+			break
+		}
+		width := int32(1)
+		for node > 1 && node%2 == 1 && !l.nodes[node/2].overlaps(during) {
+			node /= 2
+			width *= 2
+		}
+		key -= width
+	}
+	return key, steps
+}

@@ -87,12 +87,14 @@ func (r *pastRows) WithVersion(value string) tooling.Rows {
 }
 
 // Read implements tooling.Rows.
-func (r *pastRows) Read(span tooling.Span, limit int) (pairs []tooling.Pair, isKnown bool) {
+func (r *pastRows) Read(
+	span tooling.Span, limit int, isReverse bool,
+) (pairs []tooling.Pair, isKnown bool) {
 	if r.ts == 0 || (r.c.partial && !r.c.hasFinalState(span)) {
 		return nil, false
 	}
-	from, to := r.c.keysIn(&Range{Lo: span.From, Hi: span.To})
-	for key := r.firstKey(span.From, span.To); key < span.To; key = r.firstKey(key+"\x00", span.To) {
+	covered := Range{Lo: span.From, Hi: span.To}
+	for key := range r.keysIn(span, isReverse) {
 		value, isKnown := r.value(key)
 		if !isKnown || !r.Spend(1+len(r.between)) {
 			return nil, false
@@ -101,22 +103,68 @@ func (r *pastRows) Read(span tooling.Span, limit int) (pairs []tooling.Pair, isK
 			continue
 		}
 		pairs = append(pairs, tooling.Pair{Key: key, Value: *value})
-		if len(pairs) == limit {
-			_, to = r.c.keysIn(&Range{Lo: span.From, Hi: key + "\x00"})
-			break
+		if len(pairs) != limit {
+			continue
 		}
+		if isReverse {
+			covered.Lo = key
+		} else {
+			covered.Hi = key + "\x00"
+		}
+		break
 	}
+	from, to := r.c.keysIn(&covered)
 	r.work.spansRead = append(r.work.spansRead, keySpan{from, to})
 	return pairs, r.Spend(1)
+}
+
+// keysIn yields the keys of a span that may have a value.
+func (r *pastRows) keysIn(span tooling.Span, isReverse bool) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		if isReverse {
+			for key := r.lastKey(span.From, span.To); key != "" && yield(key); {
+				key = r.lastKey(span.From, key)
+			}
+			return
+		}
+		for key := r.firstKey(span.From, span.To); key < span.To && yield(key); {
+			key = r.firstKey(key+"\x00", span.To)
+		}
+	}
+}
+
+// timestamps returns the interval from which the versions of the rows come.
+func (r *pastRows) timestamps() interval {
+	if n := len(r.between); n > 0 {
+		return interval{min(r.ts, r.between[0].ts), max(r.ts, r.between[n-1].ts)}
+	}
+	return interval{r.ts, r.ts}
+}
+
+// lastKey returns the last key in [from, to) that may have a value, or else "".
+func (r *pastRows) lastKey(from, to string) (last string) {
+	c := r.c
+	if n := len(c.priorVersions) - len(c.priorVersionsFrom(to)); n > 0 {
+		last = c.priorVersions[n-1].Key
+	}
+	for _, writes := range r.ownWrites {
+		last = max(last, writes.keyBefore(to))
+	}
+	first, end := c.keysIn(&Range{Lo: max(from, last), Hi: to})
+	key, steps := c.lifetimes.last(first, end, r.timestamps())
+	r.Spend(steps)
+	if key >= first {
+		return c.keys[key]
+	}
+	if last < from {
+		return ""
+	}
+	return last
 }
 
 // firstKey returns the first key in [from, to) that may have a value, or else to.
 func (r *pastRows) firstKey(from, to string) string {
 	c := r.c
-	during := interval{r.ts, r.ts}
-	if n := len(r.between); n > 0 {
-		during = interval{min(r.ts, r.between[0].ts), max(r.ts, r.between[n-1].ts)}
-	}
 	if prior := c.priorVersionsFrom(from); len(prior) > 0 {
 		to = min(to, prior[0].Key)
 	}
@@ -124,7 +172,7 @@ func (r *pastRows) firstKey(from, to string) string {
 		to = writes.firstKey(from, to)
 	}
 	first, end := c.keysIn(&Range{Lo: from, Hi: to})
-	key, steps := c.lifetimes.first(first, end, during)
+	key, steps := c.lifetimes.first(first, end, r.timestamps())
 	r.Spend(steps)
 	if key < end {
 		return c.keys[key]

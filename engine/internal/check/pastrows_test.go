@@ -38,14 +38,18 @@ func TestPastRowsHaveTheSnapshot(t *testing.T) {
 			first := r.IntN(numKeys)
 			keys := h.keys[first : first+1+r.IntN(numKeys-first)]
 			var want []tooling.Pair
-			for _, key := range keys {
+			isReverse, ordered := r.IntN(2) == 0, slices.Clone(keys)
+			if isReverse {
+				slices.Reverse(ordered)
+			}
+			for _, key := range ordered {
 				item, exists := h.visibleAt(new(Txn), key, snapshot)
 				if exists && !item.None && (limit == 0 || len(want) < limit) {
 					want = append(want, tooling.Pair{Key: key, Value: item.Value})
 				}
 			}
 			span := tooling.Span{From: keys[0], To: keys[len(keys)-1] + "\x00"}
-			got, isKnown := rowsAt(c, snapshot, maxEvaluationRows).Read(span, limit)
+			got, isKnown := rowsAt(c, snapshot, maxEvaluationRows).Read(span, limit, isReverse)
 			if !isKnown || !slices.Equal(got, want) {
 				t.Fatalf("seed %d: %v at %d has %v, want %v", seed, span, snapshot, got, want)
 			}
@@ -64,10 +68,13 @@ func TestPastRowsSkipKeysWithoutValues(t *testing.T) {
 	c := valuesChecker(&h.History)
 	snapshot := h.Txns[numJobs].Commit
 	all := tooling.Span{From: "k", To: "l"}
-	if pairs, isKnown := rowsAt(c, snapshot, 50).Read(all, 0); !isKnown || len(pairs) != 1 {
-		t.Errorf("with a budget of 50 rows: %v, known: %v", pairs, isKnown)
+	for _, isReverse := range []bool{false, true} {
+		pairs, isKnown := rowsAt(c, snapshot, 50).Read(all, 0, isReverse)
+		if !isKnown || len(pairs) != 1 {
+			t.Errorf("with a budget of 50 rows: %v, known: %v", pairs, isKnown)
+		}
 	}
-	if _, isKnown := rowsAt(c, snapshot, 1).Read(all, 0); isKnown {
+	if _, isKnown := rowsAt(c, snapshot, 1).Read(all, 0, false); isKnown {
 		t.Error("a read has exceeded its budget")
 	}
 }

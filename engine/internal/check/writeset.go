@@ -64,6 +64,15 @@ func (s WriteSet) firstKey(from, to string) string {
 	return min(s.writes[i].key, to)
 }
 
+// keyBefore returns the last written key below to, or else "".
+func (s WriteSet) keyBefore(to string) string {
+	i := sort.Search(len(s.writes), func(i int) bool { return s.writes[i].key >= to })
+	if i == 0 {
+		return ""
+	}
+	return s.writes[i-1].key
+}
+
 // AfterUndoneWrites returns the filter of a read that has seen writes which ROLLBACK TO removes
 // from the history. Its Evaluator still sees them.
 func AfterUndoneWrites(filter Filter, undone WriteSet) Filter {

@@ -3,6 +3,7 @@ package clienterr
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"conclave/engine/internal/base"
@@ -89,6 +90,13 @@ func (b Builder) rangesOfScan(op *view.Op) (names []string) {
 		key = d.Span.Hi
 		if key == "" || (op.To != "" && key >= op.To) {
 			break
+		}
+		if keys := op.BatchKeys(); keys != nil { // it skips the ranges that have none of its keys
+			next, _ := slices.BinarySearch(keys, key)
+			if next == len(keys) {
+				break
+			}
+			key = keys[next]
 		}
 	}
 	return names

@@ -200,7 +200,7 @@ func (c *Conn) chargeTxn(op *engine.Op, result *engine.Result) *sqlerr.Error {
 			size += 2 * len(*op.New)
 		}
 	case op.Lock != 0 || c.SQL.Txn.Options.Isolation == engine.Serializable:
-		size = perKey * (1 + len(result.Pairs))
+		size = perKey * (1 + max(len(result.Pairs), len(op.BatchKeys())))
 	}
 	return c.SQL.Memory.Resize(&c.txnCharge, c.txnCharge.Size()+size)
 }

@@ -165,6 +165,12 @@ func (c *Conn) recordAccess(op *engine.Op, inSideTxn bool) {
 	switch {
 	case !operation.AccessesKeys(op.Kind):
 		return
+	case op.Keys != nil:
+		for _, key := range *op.Keys {
+			a.From = key
+			c.db.accesses[c.ID] = append(c.db.accesses[c.ID], a)
+		}
+		return
 	case op.Kind == engine.OpScan:
 		a.To = op.To
 	case op.Kind == engine.OpLock:
