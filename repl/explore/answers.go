@@ -56,6 +56,7 @@ func (sets answerSets) isListed(p *Program, thread, index int) bool {
 func (s *search) addAnswer(a newAnswer, w witness) {
 	if _, isKnown := s.witnesses[a.answer]; !isKnown {
 		s.witnesses[a.answer] = w
+		s.reach(goal{answer: a.answer}, w)
 		s.answers[a.thread][a.index] = append(s.answers[a.thread][a.index], a.text)
 	}
 	if _, isKnown := s.errors[a.answer]; !isKnown && a.err.Code != "" {

@@ -39,7 +39,8 @@ before any other session's are the setup, which runs once, in order. The
 invariants are checked in every state, and the possible results are listed. If
 an invariant is violated, a short counterexample is printed as a script.
 --examples writes a short script for each listed result, and blocked.kv for one
-blocked state. Each passes without flags, and plays in conclave dash.
+blocked state. Each has the fewest faults that it needs, passes without flags,
+and plays in conclave dash. OUTCOME_UNKNOWN gets one for each later outcome.
 
 The script's expectations (=>) are ignored unless --expect is given. Those of
 WAITING and of inspection statements are never checked.
@@ -100,6 +101,7 @@ func (e *exploreCommand) run(o *repl.Options, args []string) int {
 		defer debug.SetMemoryLimit(debug.SetMemoryLimit(int64(opts.Memory + overhead)))
 	}
 	opts.States = max(opts.States, 0)
+	opts.Examples = e.examples != ""
 	if err := userfile.CheckOutput("-o", e.out, scriptrun.InputFiles(args[0])...); err != nil {
 		return command.Usage(o, "explore", "%v", err)
 	}
@@ -146,7 +148,7 @@ func (e *exploreCommand) output(o *repl.Options, r *Report) int {
 	switch {
 	case r.Wrong != "" || r.Unfired != "" || !isComplete:
 		return max(code, 1)
-	case r.stopped:
+	case r.stopped, r.hasInterruptedExamples:
 		return 130
 	}
 	limits := r.allLimits()

@@ -3,6 +3,7 @@ package explore
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -10,9 +11,9 @@ import (
 )
 
 // An example is a script that shows one result of the report, or a blocked state. It follows the
-// first path on which the search found that, so it is short, and the same with any number of workers.
-// Unlike a counterexample it must pass, so it is run while it is written: each error that it meets
-// gets an expectation.
+// first path on which a search found that (example_search.go), so it is short, and the same with any
+// number of workers. Unlike a counterexample it must pass, so it is run while it is written: each error
+// that it meets gets an expectation. Its caption comes last, so that a class can predict the result.
 
 // witness is the place at which the search first found an answer.
 type witness struct {
@@ -22,12 +23,27 @@ type witness struct {
 	next []transition
 }
 
-// example is what an example script shows, and the path to that.
+// goal is what an example shows.
+type goal struct {
+	answer // zero if isBlocked
+	// later is the outcome that STATUS reports after an OUTCOME_UNKNOWN and the repairs. It is "" if the
+	// example ends with its answer.
+	later     string
+	isBlocked bool // this is the example of a blocked state
+}
+
+// example is a goal, and the path to it.
 type example struct {
-	answer     // unused if isBlocked
+	goal
 	path       []transition
-	isTerminal bool // the path leads to a terminal state, and produces no result to stop at
-	isBlocked  bool // this is the example of a blocked state
+	isTerminal bool       // the path leads to a terminal state, and produces no result to stop at
+	runOptions runOptions // of the search that has found the path
+}
+
+func (s *search) newExample(g goal, w witness) example {
+	return example{
+		goal: g, path: append(s.path(w.state), w.next...), isTerminal: len(w.next) == 0, runOptions: s.runOptions,
+	}
 }
 
 // listExamples returns an example for each result that the report lists.
@@ -39,10 +55,7 @@ func (s *search) listExamples() (list []example) {
 			}
 			for _, text := range set {
 				a := answer{i, k, text}
-				w := s.witnesses[a]
-				list = append(list, example{
-					answer: a, path: append(s.path(w.state), w.next...), isTerminal: len(w.next) == 0,
-				})
+				list = append(list, s.newExample(goal{answer: a}, s.witnesses[a]))
 			}
 		}
 	}
@@ -52,12 +65,8 @@ func (s *search) listExamples() (list []example) {
 // exampleScript returns the script of an example.
 func (r *Report) exampleScript(e example) (string, error) {
 	p := r.program
-	run := p.replay(r.runOptions, e.path[:1])
-	w := &scriptWriter{program: p, operator: p.operator()}
-	// An event's statement would replace the last result of the current session.
-	if p.mayRunInCurrentSession() {
-		w.eventPrefix = w.operator + ": "
-	}
+	run := p.replay(e.runOptions, e.path[:1])
+	w := p.newExampleWriter()
 	var last transition
 	for _, last = range e.path[1:] {
 		w.addTransition(run, last)
@@ -74,7 +83,6 @@ func (r *Report) exampleScript(e example) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	rec.add("SAY " + p.caption(run, e))
 	rec.add(p.setupLines(run)...)
 	rec.add("AUTO OFF")
 	rec.add(w.lines...)
@@ -82,8 +90,22 @@ func (r *Report) exampleScript(e example) (string, error) {
 	if len(rec.sessions.Cluster().ArmedCrashPoints()) > 0 {
 		rec.add(w.eventPrefix + "KILL CLEAR")
 	}
-	w.addEnding(rec, run, e, last)
+	if e.later == "" {
+		w.addEnding(rec, run, e, last)
+	} else {
+		w.addLaterOutcome(rec, e)
+	}
+	rec.add("SAY " + p.caption(run, e))
 	return rec.finish()
+}
+
+func (p *Program) newExampleWriter() *scriptWriter {
+	w := &scriptWriter{program: p, operator: p.operator()}
+	// An event's statement would replace the last result of the current session.
+	if p.mayRunInCurrentSession() {
+		w.eventPrefix = w.operator + ": "
+	}
+	return w
 }
 
 // mayRunInCurrentSession reports whether a thread's session may be the one that runs the statements
@@ -97,11 +119,15 @@ func (p *Program) mayRunInCurrentSession() bool {
 // caption says what an example shows. run is at its end.
 func (p *Program) caption(run *runner, e example) string {
 	const width = 60 // of a statement or a result
-	if e.isBlocked && run.firstBusy() < 0 {
-		return "This run ends blocked: " + run.inDoubt() + "."
-	}
 	if e.isBlocked {
-		return "This run ends blocked: " + phrase.Cut(lang.Escape(run.waiting()), width) + " waits."
+		var facts []string
+		if run.firstBusy() >= 0 {
+			facts = append(facts, phrase.Cut(lang.Escape(run.waiting()), width)+" waits")
+		}
+		for _, d := range run.doubts() {
+			facts = append(facts, phrase.Txn(d.txn)+" is in doubt on "+phrase.And(d.nodes))
+		}
+		return "This run ends blocked: " + strings.Join(facts, ", and ") + "."
 	}
 	t := p.threads[e.thread]
 	subject := "In this run, " + t.session + "'s " + phrase.Cut(p.statementLabel(e.thread, e.index), width)
@@ -112,6 +138,8 @@ func (p *Program) caption(run *runner, e example) string {
 		return subject + " is not run, because an earlier statement waits."
 	case e.text == cancelled:
 		return subject + " is cancelled."
+	case e.later != "":
+		return subject + " returns " + e.text + ". Later, STATUS reports that the transaction has " + e.later + "."
 	}
 	return subject + " returns " + phrase.Cut(lang.Escape(e.text), width) + "."
 }
@@ -124,12 +152,12 @@ func (w *scriptWriter) addEnding(rec *recorder, run *runner, e example, last tra
 	subject := threads[e.thread].session
 	switch {
 	case e.isBlocked && run.firstBusy() < 0:
-		lock, _ := run.inDoubtLock()
-		subject = phrase.Txn(lock.Txn)
-		rec.add(fmt.Sprintf("LOCKS => node=%s txn=%s", lock.Node, subject))
+		subject = phrase.Txn(run.doubts()[0].txn)
+		w.expectDoubts(rec, run)
 	case e.isBlocked:
 		subject = threads[run.firstBusy()].session
 		rec.expectLast(subject, isWaiting)
+		w.expectDoubts(rec, run)
 	case e.isTerminal:
 		rec.expectLast(subject, isWaiting)
 	// A cancelled statement has no result, so the expectation is that of the ROLLBACK or KILL.
@@ -146,4 +174,15 @@ func (w *scriptWriter) addEnding(rec *recorder, run *runner, e example, last tra
 		rec.expectLast(subject, func(r *session.Result) bool { return summarize(r) == e.text })
 	}
 	rec.addWhy(subject)
+}
+
+// expectDoubts adds a LOCKS that expects each transaction on each node on which it is in doubt.
+func (w *scriptWriter) expectDoubts(rec *recorder, run *runner) {
+	start := w.eventPrefix + "LOCKS => "
+	for _, d := range run.doubts() {
+		for _, node := range d.nodes {
+			rec.add(fmt.Sprintf("%snode=%s txn=%s", start, node, phrase.Txn(d.txn)))
+			start = w.eventPrefix + "EXPECT "
+		}
+	}
 }

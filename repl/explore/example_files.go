@@ -64,7 +64,11 @@ func (r *Report) writeExamples(dir string, stderr io.Writer) (paragraph string, 
 	if strings.HasPrefix(shown, "-") {
 		shown = "./" + shown
 	}
-	paragraph = "\nWrote " + phrase.Count(len(written), "example") + "."
+	paragraph = "\n"
+	if r.hasInterruptedExamples {
+		paragraph += "The search was interrupted, so an example may have a fault that it does not need.\n"
+	}
+	paragraph += "Wrote " + phrase.Count(len(written), "example") + "."
 	if command := "conclave dash " + shellword.Quote(shown); shellword.CanPaste(command) {
 		paragraph += " To watch one:\n  " + lang.Escape(command)
 	}
@@ -80,6 +84,9 @@ func (r *Report) exampleNames() (names []string) {
 		if !e.isBlocked {
 			session, statement := r.program.threads[e.thread].session, r.program.statementLabel(e.thread, e.index)
 			name = nameFragment(session) + "-" + nameFragment(statement) + "-" + nameFragment(e.text)
+		}
+		if e.later != "" {
+			name += "-" + e.later
 		}
 		folded := strings.ToLower(name)
 		uses[folded]++

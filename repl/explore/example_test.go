@@ -23,6 +23,7 @@ var exampleScripts = flag.Int("examples", testsize.Pick(6, 60), "how many genera
 // writtenExamples explores a script, and returns its report and the files of --examples.
 func writtenExamples(t *testing.T, script string, o Options) (*Report, map[string]string) {
 	t.Helper()
+	o.Examples = true
 	r, dir := mustExplore(t, script, o), t.TempDir()
 	var stderr strings.Builder
 	if _, isComplete := r.writeExamples(dir, &stderr); !isComplete {
@@ -39,6 +40,13 @@ func writtenExamples(t *testing.T, script string, o Options) (*Report, map[strin
 
 var safeName = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_-]{0,130}(\.\d+)?\.kv$`)
 
+var onlyLastCaption = regexp.MustCompile(`\A(([^S].*|S[^A].*|SA[^Y].*)\n)+SAY .*\n\z`)
+
+// withoutCaption returns an example without its last line.
+func withoutCaption(example string) string {
+	return example[:strings.LastIndex(example, "\nSAY ")+1]
+}
+
 // checkExamples checks that each example passes, and that its statement has the result that it is named after.
 func checkExamples(t *testing.T, script string, o Options) {
 	t.Helper()
@@ -47,8 +55,8 @@ func checkExamples(t *testing.T, script string, o Options) {
 	folded := map[string]bool{}
 	for i, name := range r.exampleNames() {
 		e, text := r.examples[i], files[name]
-		if !safeName.MatchString(name) || folded[strings.ToLower(name)] || !strings.HasPrefix(text, "SAY ") {
-			t.Errorf("%s is no safe and new name, or has no SAY:\n%s", name, text)
+		if !safeName.MatchString(name) || folded[strings.ToLower(name)] || !onlyLastCaption.MatchString(text) {
+			t.Errorf("%s is no safe and new name, or does not end with its only SAY:\n%s", name, text)
 		}
 		folded[strings.ToLower(name)] = true
 		st := r.program.threads[e.thread].stmts[e.index]
@@ -75,7 +83,7 @@ func TestExamplesOfABlockedReader(t *testing.T) {
 		"carol-GET-bob-waits.kv":       "carol: EXPECT WAITING\nWHY carol\n",
 		"alice-COMMIT-committed.kv":    "alice: EXPECT COMMITTED\nWHY alice\n",
 	} {
-		if !strings.HasSuffix(files[name], ending) {
+		if !strings.HasSuffix(withoutCaption(files[name]), ending) {
 			t.Errorf("%s does not end with\n%sbut is\n%s", name, ending, files[name])
 		}
 	}
@@ -157,7 +165,7 @@ func TestExampleExpectsEachRow(t *testing.T) {
 	_, files := writtenExamples(t, "CREATE TABLE t (id INT PRIMARY KEY, v INT); INSERT INTO t VALUES (1, 5), (2, 6);\n"+
 		"a: UPDATE t SET v = 7 WHERE id = 2;\nb: SELECT * FROM t;\n", Options{})
 	const want = "b: EXPECT ROWS 2\nb: EXPECT id=1 v=5\nb: EXPECT id=2 v=7\nWHY b\n"
-	if !strings.HasSuffix(files["b-SELECT-FROM-t-1-5-2-7.kv"], want) {
+	if !strings.HasSuffix(withoutCaption(files["b-SELECT-FROM-t-1-5-2-7.kv"]), want) {
 		t.Errorf("no file ends with\n%s%v", want, files)
 	}
 }

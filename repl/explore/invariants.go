@@ -115,6 +115,9 @@ func (s *search) addTerminal(i int32, exp *expansion) {
 	}
 	s.unfinished.merge(exp.terminal.unfinished)
 	s.terminals = append(s.terminals, terminal{i, exp.terminal.blocked})
+	if exp.terminal.blocked {
+		s.reach(goal{isBlocked: true}, witness{state: i})
+	}
 	if exp.terminal.violation != "" {
 		s.violation, s.violatingState = exp.terminal.violation, i
 	}
@@ -139,16 +142,34 @@ func (p *Program) hasOwnFaults() bool {
 
 // inDoubt describes one in-doubt transaction, or returns "" if there is none.
 func (run *runner) inDoubt() string {
-	l, found := run.inDoubtLock()
-	if !found {
+	doubts := run.doubts()
+	if len(doubts) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s is in doubt on %s", phrase.Txn(l.Txn), l.Node)
+	return fmt.Sprintf("%s is in doubt on %s", phrase.Txn(doubts[0].txn), doubts[0].nodes[0])
 }
 
-// inDoubtLock returns a lock of an in-doubt transaction. A Percolator lock stays until a request
+// doubt is a transaction, and the nodes on which it is in doubt, in the cluster's order.
+type doubt struct {
+	txn   uint64
+	nodes []string
+}
+
+// addDoubt adds a node on which a transaction is in doubt, unless the list has that.
+func addDoubt(list []doubt, txn uint64, node string) []doubt {
+	i := slices.IndexFunc(list, func(d doubt) bool { return d.txn == txn })
+	switch {
+	case i < 0:
+		return append(list, doubt{txn, []string{node}})
+	case !slices.Contains(list[i].nodes, node):
+		list[i].nodes = append(list[i].nodes, node)
+	}
+	return list
+}
+
+// doubts returns the in-doubt transactions that hold locks. A Percolator lock stays until a request
 // meets it, so it counts only while its primary is down.
-func (run *runner) inDoubtLock() (_ engine.LockView, found bool) {
+func (run *runner) doubts() (list []doubt) {
 	isResolvable := func(txn uint64) bool {
 		locks := run.cluster.PercolatorLocks()
 		return slices.ContainsFunc(locks, func(l engine.PercolatorLockView) bool {
@@ -161,12 +182,12 @@ func (run *runner) inDoubtLock() (_ engine.LockView, found bool) {
 			for _, l := range locks {
 				// The other modes are intents, which only a prepared transaction holds.
 				if l.Mode != view.LockExclusive && l.Mode != view.LockShared && !isResolvable(l.Txn) {
-					return l, true
+					list = addDoubt(list, l.Txn, l.Node)
 				}
 			}
 		}
 	}
-	return engine.LockView{}, false
+	return list
 }
 
 // firstBusy returns the index of the first thread whose statement has not completed, or -1.

@@ -38,8 +38,9 @@ type Report struct {
 	blockedWhy string // the WHY text of one blocked terminal state
 	blockedAt  int    // transitions to that state
 
-	examples   []example // those of the listed results, and then that of a blocked state
-	runOptions runOptions
+	examples []example // those of the listed results, and then that of a blocked state
+	// hasInterruptedExamples means that Options.Stop has ended the search for the examples.
+	hasInterruptedExamples bool
 
 	verdictLimits []verdict.Limit
 }
@@ -67,7 +68,7 @@ func (s *search) report() *Report {
 	}
 	r.expect, r.answers, r.outcomes = s.expect, s.answers, s.outcomes
 	r.answers.sort()
-	r.examples, r.runOptions = s.listExamples(), s.runOptions
+	r.examples = s.listExamples()
 	r.verdictLimits = s.verdictLimits()
 	if paths, finite := s.countPaths(); finite {
 		for _, e := range s.terminals {
@@ -128,7 +129,7 @@ func (s *search) countBlocked(r *Report) {
 			path := s.path(e.state)
 			r.blockedAt = len(path) - 1
 			r.blockedWhy = s.replay(path).explainWait()
-			r.examples = append(r.examples, example{path: path, isTerminal: true, isBlocked: true})
+			r.examples = append(r.examples, s.newExample(goal{isBlocked: true}, witness{state: e.state}))
 		}
 	}
 }

@@ -19,6 +19,8 @@ type Options struct {
 	// NoReduction limits the search to its basic reductions. It then visits many more states, and
 	// finds the same results.
 	NoReduction bool
+	// Examples makes Run search on, for the examples with the fewest faults.
+	Examples bool
 
 	// Progress is called before each round, and the search ends when Stop returns true. Either may
 	// be nil.
@@ -80,6 +82,7 @@ type search struct {
 	errors   map[answer]verdict.StatementError // for the answers that are errors
 	// witnesses has the place at which each answer was first found.
 	witnesses map[answer]witness
+	goals     *goalSet // nil unless this is a search for examples
 	// terminalLimits has the limits of the first terminal state that has the most.
 	terminalLimits []verdict.Limit
 	setLimits      []verdict.Limit // of the SETs of the setup
@@ -112,7 +115,11 @@ func (p *Program) Run(o Options) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.complete().report(), nil
+	r := s.complete().report()
+	if o.Examples {
+		err = r.minimizeExamples(o)
+	}
+	return r, err
 }
 
 // complete runs the search. If that turns out to need the deadlock probes that it has skipped,
@@ -124,6 +131,7 @@ func (s *search) complete() *search {
 	}
 	again, _ := s.program.search(s.options) // the setup has succeeded before
 	again.reductions.SkipProbes, again.onTerminal = false, s.onTerminal
+	again.goals = s.goals
 	*s = search{} // frees its states
 	again.run()
 	return again
@@ -163,7 +171,9 @@ func (s *search) crashTargets(left int) []uint8 {
 }
 
 func (s *search) isDone() bool {
-	return s.violation != "" || s.full || s.stopped || s.needsProbes
+	isCutShort := s.full || s.stopped || s.needsProbes
+	hasReachedGoals := s.goals != nil && len(s.goals.open) == 0
+	return s.violation != "" || isCutShort || hasReachedGoals
 }
 
 // add merges the expansion of state from, or the initial states if from is -1. The order does not
@@ -190,6 +200,9 @@ func (s *search) addSuccessor(from int32, succ *successor) {
 	}
 	for _, a := range succ.answers {
 		s.addAnswer(a, witness{from, append([]transition{succ.by}, succ.then...)})
+	}
+	for _, g := range succ.laterOutcomes {
+		s.reach(g, witness{from, []transition{succ.by}})
 	}
 	to, known := s.seen[succ.fingerprint]
 	if succ.failed || !known {

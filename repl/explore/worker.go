@@ -48,6 +48,9 @@ type successor struct {
 	needsProbes bool         // see search.needsProbes
 	violation   string
 	next        *expansion // its own expansion, if made by lookahead
+
+	// laterOutcomes has what becomes of the transactions for which by has returned OUTCOME_UNKNOWN.
+	laterOutcomes []goal
 }
 
 func (s *search) newWorker() *worker {
@@ -144,7 +147,8 @@ func (w *worker) expand(r rank, omitted int32) *expansion {
 	isTerminal := len(regular) == 0 && x.crashTarget == 0
 	count := len(regular) + len(faults)
 	// If the runner will leave this state more than once, record a step to return to.
-	if count > 1 || count == 1 && (isTerminal || slices.ContainsFunc(x.nodes, x.mayCrash)) {
+	mayRepeat := x.goals != nil || slices.ContainsFunc(x.nodes, x.mayCrash)
+	if count > 1 || (count == 1 && (isTerminal || mayRepeat)) {
 		w.steps = append(w.steps, w.tape.Step())
 	}
 	x.level, x.successors = len(w.steps), make([]successor, 0, count)
@@ -243,13 +247,20 @@ func (x *expander) visit(tr transition) (points []point, unsynced int) {
 	}
 	switch {
 	case tr.crashes() || !slices.ContainsFunc(x.nodes, x.mayCrash): // no crash can be added
-	case x.allPoints:
+	// An example prefers a crash at decision.logged to the equivalent one that an unsynced decision survives.
+	case x.allPoints, x.goals != nil:
 		points = slices.Clone(x.runner.points)
 	default:
 		points = x.runner.distinctCrashPoints(tr)
 	}
 	unsynced = x.runner.unsynced
+	unknown := x.openUnknownResults(tr)
 	x.recordSuccessor(tr)
+	for _, u := range unknown {
+		if succ := &x.successors[len(x.successors)-1]; !x.broken {
+			succ.laterOutcomes = append(succ.laterOutcomes, x.laterOutcomeOf(tr, u))
+		}
+	}
 	return points, unsynced
 }
 
