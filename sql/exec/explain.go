@@ -50,6 +50,8 @@ type explainedScan struct {
 	isTemplate bool
 }
 
+func (s *explainedScan) isReverse() bool { return s.Order != nil && s.Order.IsReverse }
+
 // explainPlan ends the run with the output of EXPLAIN for a query or a write.
 func explainPlan(r *Executor) {
 	x := &explainer{exec: r}
@@ -164,8 +166,11 @@ func (x *explainer) addJoin(n *plan.Join) {
 // add adds an operation. If its key is a template, within gives the spans that can contain it.
 func (x *explainer) add(op engine.Op, within ...schema.Span) {
 	p := plannedOp{op: op, perRow: within != nil}
-	if !p.perRow {
+	if !p.perRow && op.Keys == nil {
 		within = []schema.Span{{From: op.Key, To: op.To}}
+	}
+	for _, key := range op.BatchKeys() {
+		within = append(within, schema.Span{From: key})
 	}
 	for _, s := range within {
 		p.ranges = schema.Union(p.ranges, x.exec.Cluster.rangesOf(s))
@@ -224,13 +229,16 @@ func (x *explainer) addScan(n *plan.Scan, lockNode *plan.Lock) {
 		if !t.IsLastPart(n.Index, len(n.Equal)-1) {
 			span = schema.PrefixSpan(span.From + "/")
 		}
-		x.add(in.readOp(x.exec, span), in.spans...)
+		op := in.readOp(x.exec, span)
+		op.Reverse = s.isReverse()
+		x.add(op, in.spans...)
 	} else {
 		s.start(x.exec)
 		// Show each span as one read, even if it would be read in pages.
 		in.page = 0
-		for _, span := range in.spans {
-			x.add(in.readOp(x.exec, span))
+		for _, op := range in.appendReads(x.exec, nil, in.spans) {
+			op.Reverse = s.isReverse()
+			x.add(op)
 		}
 	}
 	if key, all := anyRow(t); n.Index != &t.Key && len(in.spans) > 0 {

@@ -92,10 +92,14 @@ func (x *explainer) describeScan(s *explainedScan) {
 	switch {
 	case len(in.spans) == 0:
 		x.addSentence("No row can match, so nothing is read.")
+	case s.isReverse():
+		x.addSentence("A reverse scan reads the rows in descending order of %s, so the first ones are enough.", by)
 	case s.Order != nil && !s.Order.IsAny:
 		x.addSentence("The rows are read in the order of %s, so the first ones are enough.", by)
 	case s.Index.Name != "":
 		x.addSentence("WHERE narrows %s. Its entries are adjacent, and each points to a row.", by)
+	case in.isBatch(in.spans):
+		x.addSentence("WHERE fixes %s of many rows. A batched read asks each range once for them.", by)
 	case s.IsPointLookup() && in.merged != nil:
 		x.addSentence("WHERE fixes %s of several rows. Under READ COMMITTED they are read in "+
 			"one scan, so that all come from one snapshot.", by)
@@ -110,6 +114,10 @@ func (x *explainer) describeScan(s *explainedScan) {
 	default:
 		x.addSentence("WHERE does not narrow %s, so the whole table is read.%s", by,
 			suggestIndex(s.Relation, s.Filter))
+	}
+	mayFindMany := s.Index != &t.Key && len(in.spans) > 0 && (!s.IsPointLookup() || len(in.spans) >= minBatchKeys)
+	if mayFindMany && in.mayBatch(minBatchKeys) {
+		x.addSentence("From %d rows on, a batched read replaces the GETs.", minBatchKeys)
 	}
 }
 

@@ -34,17 +34,21 @@ func (rd *reader) decodeEntry(r *Executor, row types.Row) bool {
 	return !r.halted
 }
 
-// inRowOrder returns the entries of the rows from a key on, in the order of the rows' keys.
-// It reuses the memory of entries.
-func (rd *reader) inRowOrder(entries []string, from string) []string {
-	from = strings.TrimPrefix(from, rd.table.Key.Prefix())
-	if !isInRowOrder(rd.index, entries) {
-		return sortByRowKey(rd.index, entries, from)
+// inRowOrder returns some entries of an index in the order of their rows' keys. It reuses their memory.
+func inRowOrder(index *schema.Index, entries []string) []string {
+	if isInRowOrder(index, entries) {
+		return entries
 	}
-	first, _ := slices.BinarySearchFunc(entries, from, func(entry, from string) int {
-		return strings.Compare(schema.KeyOfEntry(rd.index, entry), from)
-	})
-	return entries[first:]
+	type located struct{ rowKey, entry string }
+	list := make([]located, len(entries))
+	for i, entry := range entries {
+		list[i] = located{schema.KeyOfEntry(index, entry), entry}
+	}
+	slices.SortFunc(list, func(a, b located) int { return strings.Compare(a.rowKey, b.rowKey) })
+	for i, l := range list {
+		entries[i] = l.entry
+	}
+	return slices.Compact(entries)
 }
 
 // isInRowOrder reports whether the keys of the entries' rows ascend, as they do if the indexed column
@@ -59,20 +63,4 @@ func isInRowOrder(index *schema.Index, entries []string) bool {
 		previous = rowKey
 	}
 	return true
-}
-
-// sortByRowKey is inRowOrder for entries that need a sort. from is a row's key without its prefix.
-func sortByRowKey(index *schema.Index, entries []string, from string) []string {
-	type located struct{ rowKey, entry string }
-	list := make([]located, 0, len(entries))
-	for _, entry := range entries {
-		if rowKey := schema.KeyOfEntry(index, entry); rowKey >= from {
-			list = append(list, located{rowKey, entry})
-		}
-	}
-	slices.SortFunc(list, func(a, b located) int { return strings.Compare(a.rowKey, b.rowKey) })
-	for i, l := range list {
-		entries[i] = l.entry
-	}
-	return slices.Compact(entries[:len(list)])
 }

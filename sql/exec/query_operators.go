@@ -195,7 +195,8 @@ func (d *distinct) next(r *Executor) bool {
 type limit struct {
 	*plan.Limit
 	input         operator
-	count, offset int64
+	count, offset int64 // what remains of them; count is -1 without a LIMIT
+	numTaken      int   // the rows of input so far, those that OFFSET has skipped included
 	isStarted     bool
 }
 
@@ -222,8 +223,10 @@ func (l *limit) next(r *Executor) bool {
 	if !l.isStarted {
 		l.count, l.offset = r.evalLimit(l.Limit)
 		l.isStarted = !r.halted
+		passDemand(l.input, demand{by: l, isDirect: true})
 	}
 	for !r.halted && l.count != 0 && l.input.next(r) {
+		l.numTaken++
 		if l.offset == 0 {
 			l.count--
 			if l.count == 0 {

@@ -58,11 +58,13 @@ type reader struct {
 	// isWaiting is set while the results of queued reads are not yet taken.
 	isWaiting bool
 	rowKeys   []string // from a secondary index; not yet read
-	densePage int      // if not 0, rowKeys lie close together, and are read by a scan with this limit
-	entries   []string // of an index-only scan; not yet decoded
-	pairs     []engine.Pair
-	inline    [1]engine.Pair
-	last      engine.Pair // the first pair of the latest row; unset with trustsRows
+	// walkedKeys has the keys of the queued batch in the order of the walker, if there is one.
+	walkedKeys []string
+	numFetched int      // the rowKeys that have been read
+	entries    []string // of an index-only scan; not yet decoded
+	pairs      []engine.Pair
+	inline     [1]engine.Pair
+	last       engine.Pair // the first pair of the latest row; unset with trustsRows
 	// lastKey is the key or the index entry from which the latest call of next has taken its row. It is
 	// "" if that call has returned none.
 	lastKey string
@@ -71,7 +73,12 @@ type reader struct {
 	entrySpans []schema.Span
 	repeats    *tableCopy // if set, it counts the work of a repeated scan
 	walker     *walker    // if set, it supplies pairs or rowKeys in place of spans
-	sweep      *sweep     // likewise
+	// selectivity, if set, reads the entries in place of spans, and may change index to the table's.
+	selectivity *selectivity
+
+	wantedBy *limit // the LIMIT or OFFSET above; may be nil
+	isExact  bool   // each key of spans is one row that wantedBy takes, in the same order
+	maySkip  bool   // with isExact: the keys that OFFSET skips are dropped
 }
 
 // pageForServer makes a reader use pages if a server runs the statement, so that a large scan does
@@ -95,7 +102,7 @@ func (rd *reader) next(r *Executor, row types.Row) bool {
 	if rd.walker != nil && len(rd.pairs)+len(rd.rowKeys)+len(rd.entries) == 0 && !rd.walker.fill(r, rd) {
 		return false
 	}
-	if rd.sweep != nil && len(rd.pairs) == 0 && !rd.sweep.fill(r, rd) {
+	if rd.selectivity != nil && !rd.selectivity.choose(r, rd) {
 		return false
 	}
 	if len(rd.entries) > 0 {
@@ -161,30 +168,15 @@ func invalidRow(t *schema.Table, key string) *sqlerr.Error {
 
 // queueReads queues the next reads, if any remain.
 func (rd *reader) queueReads(r *Executor) {
-	if rd.densePage > 0 {
-		r.enqueue(rd.densePageOp(r))
-		rd.isWaiting = true
+	switch {
+	case len(rd.rowKeys) > 0:
+		rd.queueRows(r)
+	case len(rd.spans) > 0:
+		r.ops, r.halted = rd.appendReads(r, r.ops, rd.spans), true
+	default:
 		return
 	}
-	n := len(rd.rowKeys)
-	if rd.page > 0 {
-		n = min(n, rd.page)
-	}
-	if rd.walker != nil {
-		n = rd.walker.nextBatch(n)
-	}
-	r.ops = slices.Grow(r.ops, n+len(rd.spans))
-	for _, key := range rd.rowKeys[:n] {
-		r.enqueue(rd.readOp(r, rd.table.RowSpan(key)))
-	}
-	for _, span := range rd.spans {
-		r.enqueue(rd.readOp(r, span))
-	}
-	rd.isWaiting = n+len(rd.spans) > 0
-	if !rd.isWaiting {
-		return
-	}
-	rd.rowKeys, r.inSideTxn, r.merged = rd.rowKeys[n:], rd.isAside, rd.merged
+	rd.isWaiting, r.inSideTxn, r.merged = true, rd.isAside, rd.merged
 	if rd.locking.Skip {
 		r.skipping = rd.table
 	}
@@ -202,11 +194,10 @@ func (rd *reader) isPaged() bool {
 	return readsRowsByKey && isOneScan && !locksAllAtOnce
 }
 
-// readOp returns the read of a span. All such reads of a statement share one snapshot, unless they
-// lock. With NOWAIT or SKIP LOCKED they do not wait for uncommitted writes. (On PostgreSQL and etcd,
-// for which Catalog.Shared is set, reads never wait.)
-func (rd *reader) readOp(r *Executor, span schema.Span) engine.Op {
-	op := span.Read()
+// setReadOptions completes a read. All reads of a statement share one snapshot, unless they lock. With
+// NOWAIT or SKIP LOCKED they do not wait for uncommitted writes. (On PostgreSQL and etcd, for which
+// Catalog.Shared is set, reads never wait.)
+func (rd *reader) setReadOptions(r *Executor, op *engine.Op) {
 	op.Filter = rd.filter
 	rd.countWork(opCost)
 	if !rd.isAside && !rd.takesLocks {
@@ -215,6 +206,12 @@ func (rd *reader) readOp(r *Executor, span schema.Span) engine.Op {
 	if (rd.locking.NoWait || rd.locking.Skip) && !r.Catalog.Shared {
 		op.IfLocked = engine.NoWait
 	}
+}
+
+// readOp returns the read of a span.
+func (rd *reader) readOp(r *Executor, span schema.Span) engine.Op {
+	op := span.Read()
+	rd.setReadOptions(r, &op)
 	if rd.isPaged() {
 		op.Limit = rd.page
 	} else if op.Kind == engine.OpScan {
@@ -253,10 +250,10 @@ func (r *Executor) snapshotBeforeWait() bool {
 func (rd *reader) receive(r *Executor) {
 	rd.isWaiting, rd.pairs = false, rd.takePairs(r)
 	switch {
-	case rd.densePage > 0:
-		rd.receiveDensePage()
+	case rd.walkedKeys != nil:
+		rd.pairs, rd.walkedKeys = inWalkOrder(rd.pairs, rd.walkedKeys), nil
 	case rd.index != &rd.table.Key && len(rd.spans) > 0:
-		rd.setRowKeys(appendKeys(nil, rd.pairs))
+		rd.setEntries(appendKeys(nil, rd.pairs))
 		rd.pairs, rd.spans, rd.merged = nil, nil, nil
 	case rd.isPaged() && len(rd.pairs) == rd.page:
 		rd.spans[0].From = rd.pairs[rd.page-1].Key + "\x00"
@@ -265,6 +262,9 @@ func (rd *reader) receive(r *Executor) {
 		}
 	default:
 		rd.spans = nil
+	}
+	if rd.index == &rd.table.Key {
+		rd.pairs = rd.pairs[rd.skip(len(rd.pairs)):]
 	}
 }
 
@@ -288,32 +288,46 @@ func appendKeys(keys []string, pairs []engine.Pair) []string {
 	return keys
 }
 
-// setRowKeys notes the rows of some entries of a secondary index, to be read in the order of their keys.
-// It reuses the memory of entries.
-func (rd *reader) setRowKeys(entries []string) {
+// setEntries notes the rows of all matching entries of a secondary index, to be returned in the order of
+// their keys. It reuses the memory of entries.
+func (rd *reader) setEntries(entries []string) {
+	if len(entries) >= minIndexOnlyEntries && rd.isCovered() {
+		entries = inRowOrder(rd.index, entries)
+		rd.entries = entries[rd.skip(len(entries)):]
+		return
+	}
 	for i, entry := range entries {
 		entries[i] = rd.table.RowKeyOf(rd.index, entry)
 	}
 	slices.Sort(entries)
-	rd.rowKeys = slices.Compact(entries)
+	rowKeys := slices.Compact(entries)
+	rd.rowKeys = rowKeys[rd.skip(len(rowKeys)):]
 }
 
 // skipLocked implements SKIP LOCKED after op has failed on a locked row. A locking read gives up
-// the rest of the batch, which belongs to that row. A plain scan is retried as two scans around the
-// row.
+// the rest of the queue, which belongs to that row. A plain scan is retried as two scans around the
+// row, and a batched read without it.
 func (r *Executor) skipLocked(op engine.Op, locked error) {
 	var at *engine.Error
-	if op.Lock != 0 {
+	op.SameSnapshot, op.SetsSnapshot, op.Limit = true, false, 0
+	switch {
+	case op.Lock != 0:
 		r.next, r.pairs = len(r.ops), nil
-	} else if op.Kind == engine.OpScan && errors.As(locked, &at) {
-		hole, after, before := r.skipping.SpanAround(at.Key), op, op
-		after.Key, before.To = hole.To, hole.From
-		for _, part := range []engine.Op{after, before} {
-			part.SameSnapshot, part.SetsSnapshot, part.Limit = true, false, 0
-			if part.Key < part.To {
-				r.ops = slices.Insert(r.ops, r.next, part)
-			}
+	case op.Kind != engine.OpScan || !errors.As(locked, &at):
+	case op.Keys != nil:
+		keys := slices.DeleteFunc(slices.Clone(*op.Keys), func(key string) bool { return key == at.Key })
+		if op.Keys = &keys; len(keys) > 0 {
+			r.ops = slices.Insert(r.ops, r.next, op)
 		}
+	default:
+		hole := r.skipping.SpanAround(at.Key)
+		parts := []engine.Op{op, op}
+		parts[0].To, parts[1].Key = hole.From, hole.To
+		if op.Reverse {
+			slices.Reverse(parts)
+		}
+		parts = slices.DeleteFunc(parts, func(part engine.Op) bool { return part.Key >= part.To })
+		r.ops = slices.Insert(r.ops, r.next, parts...)
 	}
 }
 

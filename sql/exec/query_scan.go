@@ -27,6 +27,7 @@ type scan struct {
 	// unresolved has the terms of the filter that resolveSubqueries has yet to add.
 	unresolved []*bind.Expr
 	hasMatched bool
+	demand     demand
 
 	alternative int // the element of Alternatives that the reader reads
 	dive        dive
@@ -178,7 +179,8 @@ func (s *scan) start(r *Executor) {
 		return
 	}
 	isPlainRead := r.Reads() && !in.locking.For
-	if n := len(in.spans); n > 1 && isPlainRead && r.Catalog.Shared && r.hasStatementSnapshots() {
+	hasOwnSnapshots := r.Catalog.Shared && r.hasStatementSnapshots()
+	if n := len(in.spans); n > 1 && isPlainRead && hasOwnSnapshots && !in.isBatch(in.spans) {
 		// On PostgreSQL and etcd each read would get its own snapshot, but a statement must use
 		// one. Read all spans with a single scan.
 		last := in.spans[n-1]
@@ -209,7 +211,10 @@ func (s *scan) start(r *Executor) {
 		in.filter = r.rowFilter(s)
 	}
 	in.allowStop(r, s.Scan)
-	s.trySweep(r)
+	if s.copy == nil && in.merged == nil {
+		s.applyDemand(r)
+	}
+	s.considerTable(r)
 }
 
 // startAlternative points the reader at the current element of Alternatives.
@@ -233,7 +238,9 @@ func (s *scan) startWalk(r *Executor) {
 	if s.needsFilter || s.isRelocked() || r.mayBeSkipped(s) {
 		in.filter = r.rowFilter(s)
 	}
+	s.applyDemand(r)
 	if len(in.spans) > 1 {
+		in.isExact = false
 		s.merge = newMerge(r, s, nulls)
 	} else {
 		in.allowStop(r, s.Scan)
@@ -263,9 +270,6 @@ func (s *scan) next(r *Executor) bool {
 		s.hasRow = r.halted
 		if matches || r.halted {
 			s.fallback = nil
-			if w := s.reader.sweep; w != nil && !r.halted {
-				w.matched++
-			}
 			if !s.hasMatched && !r.halted {
 				s.hasMatched = true
 				s.resolveSubqueries(r)
@@ -276,7 +280,7 @@ func (s *scan) next(r *Executor) bool {
 		if s.rejected > orderedDiveLimit && s.fallback != nil {
 			s.resolveSubqueries(r)
 			in := reader{table: s.Table, index: s.fallback.Index, locking: s.reader.locking}
-			*s = scan{Scan: s.fallback, reader: in, lockCandidates: s.lockCandidates, dive: s.dive}
+			*s = scan{Scan: s.fallback, reader: in, lockCandidates: s.lockCandidates, dive: s.dive, demand: s.demand}
 			return s.next(r)
 		}
 	}

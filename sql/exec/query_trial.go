@@ -68,7 +68,7 @@ func (s *scan) readOnTrial(r *Executor) bool {
 func (t *trial) limitReads(r *Executor, index *schema.Index) {
 	for i := range r.ops {
 		op := &r.ops[i]
-		if op.Kind != engine.OpScan || !strings.HasPrefix(op.Key, index.Prefix()) {
+		if op.Kind != engine.OpScan || op.Keys != nil || !strings.HasPrefix(op.Key, index.Prefix()) {
 			continue
 		}
 		if op.Limit == 0 || op.Limit > trialLimit {
@@ -97,13 +97,13 @@ func (t *trial) receive(r *Executor) (hasOverflowed bool) {
 
 // abandonTrial discards what the scan has read, also for CHECK, and returns it to its start.
 func (s *scan) abandonTrial(r *Executor) {
-	t := s.trial
+	t, demand := s.trial, s.demand
 	for _, read := range t.reads {
 		*read = *unusedRead(schema.PrefixSpan(s.Table.Name))
 	}
 	r.pairs = r.inline.pairs[:0]
 	*s = scan{Scan: s.Scan, reader: t.reader, lockCandidates: s.lockCandidates, unresolved: s.unresolved}
-	s.hasOverflowed = true
+	s.hasOverflowed, s.demand = true, demand
 	// The scan's own access has been counted up to the first limit of a dive.
 	s.dive = dive{limit: firstDiveLimit, position: 1}
 }

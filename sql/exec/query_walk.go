@@ -11,16 +11,11 @@ import (
 )
 
 // walker reads the rows of one span of an index in its order or in reverse, a page at a time.
-//
-// A store scans only forward. So to go in reverse, the walker reads a page from the start of a span.
-// If there is more, it keeps that page for later, halves the rest of the span, and goes on with the
-// upper half. No key is read twice, and the last ones are found after a logarithmic number of scans.
 type walker struct {
 	*plan.Order
 	parts     []walkPart // not yet returned; the next is the last
-	page      int
-	returned  int // the number of pairs so far
-	fetched   int // the number of rows that nextBatch has allowed so far
+	limit     int        // of the latest scan; 0 for none
+	returned  int        // the number of pairs so far
 	isWaiting bool
 	hasRead   bool          // a scan has found keys
 	isLarge   bool          // a scan has filled its page
@@ -42,23 +37,13 @@ type walkPart struct {
 	unsortedFrom int
 }
 
-// firstWalkPage is the number of keys in a walker's first page. In reverse, most of the later pages only
-// lead to the end of the span, so they have minReversePage keys until many have been returned.
-const firstWalkPage, minReversePage = 32, 2
-
-// usualReverseParts is about how many parts a walker has when it reaches the end of a span.
-const usualReverseParts = 16
+// firstWalkPage is the least number of keys in most pages of a walker; see pageSize.
+const firstWalkPage = 32
 
 // walk gives rd a walker of some spans, of which there is at most one. nulls starts with the span in
 // which its first open column is NULL, if that matters.
 func (rd *reader) walk(n *plan.Scan, spans, nulls []schema.Span) {
-	w := &walker{Order: n.Order, page: firstWalkPage}
-	if w.IsAny {
-		w.page = 1
-	}
-	if w.IsReverse {
-		w.parts = make([]walkPart, 0, usualReverseParts)
-	}
+	w := &walker{Order: n.Order}
 	if len(spans) > 0 {
 		w.span = spans[0]
 		// The key of NULL sorts before those of all values, except for some strings.
@@ -71,7 +56,7 @@ func (rd *reader) walk(n *plan.Scan, spans, nulls []schema.Span) {
 			w.setParts(w.ascendingParts())
 		}
 	}
-	rd.walker, rd.spans, rd.page = w, nil, w.page
+	rd.walker, rd.spans = w, nil
 }
 
 // setParts gives the walker its parts, which are in ascending order.
@@ -129,16 +114,11 @@ func (w *walker) fill(r *Executor, rd *reader) bool {
 	if next.pairs != nil {
 		w.parts = w.parts[:len(w.parts)-1]
 		w.returned += len(next.pairs)
-		rd.page = max(rd.page, min(w.returned/2, firstWalkPage))
 		return w.give(rd, next.pairs) || w.fill(r, rd)
 	}
 	op := rd.readOp(r, next.span)
-	if w.IsReverse && !r.Catalog.Shared && w.hasRead {
-		w.page = min(minReversePage+2*w.returned, maxPageSize)
-	}
-	if !r.Catalog.Shared || !r.hasStatementSnapshots() { // there each page would have its own snapshot
-		op.Limit = w.page
-	}
+	w.limit = w.pageSize(r, rd)
+	op.Limit, op.Reverse = w.limit, w.IsReverse
 	r.enqueue(op)
 	w.isWaiting = true
 	if rd.locking.Skip {
@@ -147,16 +127,27 @@ func (w *walker) fill(r *Executor, rd *reader) bool {
 	return false
 }
 
-// nextBatch returns how many rows to get next, of those whose keys are available. A LIMIT may need
-// only the first, so in a large index the batches start with one row, and grow with the number that have
-// been needed.
-func (w *walker) nextBatch(available int) int {
-	if !w.isLarge {
-		return available
+// pageSize returns the limit of the next scan, or 0 for none.
+func (w *walker) pageSize(r *Executor, rd *reader) int {
+	n := rd.wanted(w.returned)
+	// On PostgreSQL and etcd each page would have its own snapshot, unless one page is certain to be enough.
+	if r.Catalog.Shared && r.hasStatementSnapshots() {
+		if isEnough := rd.isExact && rd.hasCount() && n < maxPageSize; !isEnough || rd.index != &rd.table.Key {
+			return 0
+		}
+		return n
 	}
-	n := min(available, 1+w.fetched/2)
-	w.fetched += n
-	return n
+	// Only the next entry shows that the rows with one value are complete.
+	if w.IsReverse && w.KeepsTies {
+		n++
+	}
+	// The end of an index has the newest rows, which are the most likely to be uncommitted. A scan from there
+	// asks only for what is wanted. Elsewhere a few more keys save a small table further scans.
+	isSparing := w.IsAny || (w.IsReverse && rd.hasCount() && !w.SortsStrings)
+	if isSparing {
+		return n
+	}
+	return max(n, firstWalkPage)
 }
 
 // receive replaces the span that has been scanned by its page and by what remains of it.
@@ -172,60 +163,52 @@ func (w *walker) receive(r *Executor) {
 	}
 	isFirstPage := !w.hasRead
 	w.hasRead = true
-	w.isLarge = w.isLarge || len(pairs) >= w.page
+	isFull := w.limit > 0 && len(pairs) >= w.limit
+	w.isLarge = w.isLarge || isFull
+	if w.IsReverse {
+		slices.Reverse(pairs)
+	}
 	if w.SortsStrings && isFirstPage {
 		w.receiveWhole(pairs)
 		return
 	}
-	rest := make([]walkPart, 0, 2) // in ascending order
-	switch {
-	case len(pairs) < w.page:
-	case part.unsortedFrom > 0:
-		pairs, rest = part.splitPage(pairs)
-	default:
-		unread := schema.Span{From: pairs[len(pairs)-1].Key + "\x00", To: part.span.To}
-		rest = append(rest, walkPart{span: unread})
+	var rest []walkPart
+	if isFull {
+		pairs, rest = part.splitPage(pairs, w.IsReverse)
 	}
 	if part.unsortedFrom > 0 {
 		sortByString(pairs, w.stringAt)
 	}
 	if w.IsReverse {
 		slices.Reverse(pairs)
-		w.push(walkPart{pairs: pairs})
-		w.push(w.halveLast(r, rest)...)
-		return
+	} else {
+		slices.Reverse(rest)
 	}
-	slices.Reverse(rest)
-	w.push(append(rest, walkPart{pairs: pairs})...)
-	w.page = min(4*w.page, maxPageSize)
-	if w.SortsStrings { // it scans many parts that have few keys
-		w.page = min(w.page, firstWalkPage+3*(w.returned+len(pairs)))
-	}
+	w.push(rest...)
+	w.push(walkPart{pairs: pairs})
 }
 
-// halveLast splits the last of some parts in two.
-func (w *walker) halveLast(r *Executor, parts []walkPart) []walkPart {
-	if len(parts) == 0 {
-		return nil
-	}
-	lower := &parts[len(parts)-1]
+// splitPage returns the pairs of a full page that come before all unread keys in the walk, and the parts that
+// remain. The page and both results are in ascending order.
+func (part walkPart) splitPage(page []engine.Pair, isReverse bool) ([]engine.Pair, []walkPart) {
 	switch {
-	case lower.span.From >= lower.span.To:
-		return parts
-	case r.Catalog.Shared: // a round trip costs more than many keys
-		w.page = maxPageSize
-		return parts
+	case part.unsortedFrom > 0 && isReverse:
+		return part.splitBeforeStrings(page)
+	case part.unsortedFrom > 0:
+		return part.splitAfterStrings(page)
+	case isReverse:
+		part.span.To = page[0].Key
+	default:
+		part.span.From = page[len(page)-1].Key + "\x00"
 	}
-	upper, middle := *lower, min(lower.orderedPrefix(schema.Midpoint(lower.span)), lower.span.To)
-	lower.span.To, upper.span.From = middle, middle
-	return append(parts, upper)
+	return page, []walkPart{part}
 }
 
 // give passes pairs of the index to rd, or nil at the end, and reports whether that has anything now.
 func (w *walker) give(rd *reader, pairs []engine.Pair) bool {
 	if rd.index == &rd.table.Key {
-		rd.pairs = pairs
-		return pairs != nil
+		rd.pairs = pairs[rd.skip(len(pairs)):]
+		return len(rd.pairs) > 0
 	}
 	isIndexOnly := w.returned >= minIndexOnlyEntries && rd.isCovered()
 	w.given = pairs
@@ -233,7 +216,7 @@ func (w *walker) give(rd *reader, pairs []engine.Pair) bool {
 		w.given = slices.Concat(w.ties, pairs)
 	}
 	flush := func() {
-		for _, p := range slices.Backward(w.ties) {
+		for _, p := range slices.Backward(w.ties[:len(w.ties)-rd.skip(len(w.ties))]) {
 			if isIndexOnly {
 				rd.entries = append(rd.entries, p.Key)
 			} else {

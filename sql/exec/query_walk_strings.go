@@ -2,6 +2,7 @@ package exec
 
 import (
 	"slices"
+	"sort"
 	"strings"
 
 	"conclave/engine"
@@ -12,7 +13,7 @@ import (
 // of order wherever a string has a byte up to '/': "a b/" sorts before "a/". With Order.SortsStrings a
 // walker restores the order. It sorts each page, and splits the span at the page's last string.
 
-// receiveWhole takes the walker's first page, which is from the start of its whole span. That saves a small
+// receiveWhole takes the walker's first page, which is from one end of its whole span. That saves a small
 // index a scan for each of its parts. A full page is dropped, because the strings that follow it may sort first.
 func (w *walker) receiveWhole(page []engine.Pair) {
 	parts := w.ascendingParts()
@@ -53,12 +54,23 @@ func (part walkPart) orderedPrefix(key string) string {
 	return key[:part.unsortedFrom] + schema.OrderedPrefix(key[part.unsortedFrom:])
 }
 
-// splitPage returns the pairs of a full page that precede all unread strings, and the parts after them.
-func (part walkPart) splitPage(page []engine.Pair) ([]engine.Pair, []walkPart) {
+// splitAfterStrings returns the pairs of a full page that precede all unread strings, and the parts after them.
+func (part walkPart) splitAfterStrings(page []engine.Pair) ([]engine.Pair, []walkPart) {
 	prefix := part.orderedPrefix(page[len(page)-1].Key)
 	n := slices.IndexFunc(page, func(p engine.Pair) bool { return strings.HasPrefix(p.Key, prefix) })
 	part.span.From = page[n].Key
 	return page[:n], part.splitAt(prefix)
+}
+
+// splitBeforeStrings returns the pairs of a full page of a reverse scan that follow all unread strings, and the
+// parts before them.
+func (part walkPart) splitBeforeStrings(page []engine.Pair) ([]engine.Pair, []walkPart) {
+	prefix := part.orderedPrefix(page[0].Key)
+	part.span.To = min(part.span.To, prefix+"0")
+	n := sort.Search(len(page), func(i int) bool { return page[i].Key >= part.span.To })
+	lower := part
+	lower.span.To = prefix
+	return page[n:], append([]walkPart{lower}, part.splitAt(prefix)...)
 }
 
 // sortByString sorts pairs by the string that starts at an offset in their keys.

@@ -90,7 +90,7 @@ func TestGeneratedRanges(t *testing.T) {
 	}
 }
 
-// On a table that is larger than the pages of a sweep, and than what GROUP BY streams, a client's query costs
+// On a table that is larger than the first page of an index, and than what GROUP BY streams, a client's query costs
 // little more than the better of its index and a full scan.
 func TestRangesOfALargerTable(t *testing.T) {
 	t.Parallel()
@@ -106,8 +106,9 @@ func TestRangesOfALargerTable(t *testing.T) {
 		"SELECT w, sum(n) FROM {y} y GROUP BY w ORDER BY w DESC LIMIT 999":    8, // it falls back to a scan
 		"SELECT w, sum(n) FROM {y} y GROUP BY w ORDER BY w LIMIT 99 OFFSET 9": 8,
 		// These need a column outside the index.
-		"SELECT id, s FROM {y} y WHERE n = 16": 0.6,
-		"SELECT id, s FROM {y} y WHERE n > 17": 1.3,
+		"SELECT id, s FROM {y} y WHERE n = 16":  0.6,
+		"SELECT id, s FROM {y} y WHERE n > 17":  1.3,
+		"SELECT id, s FROM {y} y WHERE n > -19": 1.4,
 	} {
 		full, planned := s.compareWithFullScans(query)
 		if share := float64(planned[1].cost()) / float64(full.cost()); share > maxShare {
@@ -137,8 +138,8 @@ func TestClusteredRanges(t *testing.T) {
 	}
 }
 
-// An index in the order of the primary key needs no sort. Its entries must still not repeat the rows that
-// a sweep has taken from the table, or those of overlapping conditions.
+// An index in the order of the primary key needs no sort. Its entries must still not repeat the rows of
+// overlapping conditions.
 func TestIndexInRowOrderReturnsEachRowOnce(t *testing.T) {
 	t.Parallel()
 	s, _ := newRangeStore(t, rand.New(rand.NewPCG(7, 8)), 1)

@@ -31,7 +31,7 @@ type Executor struct {
 	needsNoPin   bool   // snapshotBeforeWait has run, or the only read of the statement locks its rows
 	replacements uint64 // Catalog.Replacements at the start
 	hasYielded   bool   // see Yield
-	wasRefused   bool   // a lock of a batch with triesLock was not free
+	wasRefused   bool   // an operation of a batch with triesLock or isCounting would have had to wait
 	restarts     int
 
 	tableState
@@ -89,6 +89,7 @@ type batchMode struct {
 
 	locksAdvisory bool
 	triesLock     bool // a lock that is not free is no error
+	isCounting    bool // a read that would have to wait is no error
 }
 
 var defaultEnv builtin.Env
@@ -265,7 +266,7 @@ func (r *Executor) handleError(op *engine.Op, err error, hasYielded bool) {
 	case r.locksAdvisory && r.advisory.absorbs(r, err):
 	case hasYielded && errors.Is(err, engine.ErrLocked): // ask again
 		r.next = 0
-	case r.triesLock && op.IfLocked == engine.NoWait && errors.Is(err, engine.ErrLocked):
+	case (r.triesLock || r.isCounting) && op.IfLocked == engine.NoWait && errors.Is(err, engine.ErrLocked):
 		r.wasRefused = true
 	case r.skipping != nil && errors.Is(err, engine.ErrLocked):
 		r.skipLocked(*op, err)

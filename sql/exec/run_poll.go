@@ -8,15 +8,16 @@ type Poller interface{ Poll() error }
 const opsPerPoll = 128
 
 // minPolledPage is the smallest page of a scan that is worth a poll of its own, which reads the
-// clock. A descending read has dozens of shorter pages.
+// clock. A walk of strings has dozens of shorter pages.
 const minPolledPage = 32
 
 // pollBeforeOp polls before the next queued operation, if that is due: every opsPerPoll operations,
-// and before each further page of a scan, unless it is short. It reports whether the statement has
+// and before each further batch or page of a scan, unless it is short. It reports whether the statement has
 // failed.
 func (r *Executor) pollBeforeOp() (hasFailed bool) {
 	done := int(r.Became.n)
-	isDue := done > 0 && (done%opsPerPoll == 0 || r.ops[r.next].Limit >= minPolledPage)
+	op := &r.ops[r.next]
+	isDue := done > 0 && (done%opsPerPoll == 0 || op.Limit >= minPolledPage || op.Keys != nil)
 	if !isDue || r.err != nil {
 		return false
 	}

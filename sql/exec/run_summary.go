@@ -16,7 +16,9 @@ import (
 type Became struct {
 	keys  [4]string
 	kinds [4]engine.OpKind
-	n     int32
+	// isBatch is set for a batched read, whose key is its first.
+	isBatch [4]bool
+	n       int32
 }
 
 func (b *Became) add(op *engine.Op) {
@@ -25,6 +27,7 @@ func (b *Became) add(op *engine.Op) {
 	}
 	if int(b.n) < len(b.keys) {
 		b.keys[b.n], b.kinds[b.n] = op.Key, op.Kind
+		b.isBatch[b.n] = op.Keys != nil
 	}
 	b.n++
 }
@@ -33,12 +36,12 @@ func (b *Became) add(op *engine.Op) {
 // it once.
 func (b Became) String() string {
 	if b.n == 1 {
-		return operation.Of(b.kinds[0]).Word + " " + quoteShort(b.keys[0])
+		return b.word(0) + " " + quoteShort(b.keys[0])
 	}
 	parts := make([]string, min(int(b.n), len(b.keys)))
 	for i := range parts {
-		parts[i] = operation.Of(b.kinds[i]).Word
-		if i+1 == len(parts) || b.keys[i+1] != b.keys[i] {
+		parts[i] = b.word(i)
+		if i+1 == len(parts) || b.keys[i+1] != b.keys[i] || b.isBatch[i] {
 			parts[i] += " " + quoteShort(b.keys[i])
 		}
 	}
@@ -46,6 +49,14 @@ func (b Became) String() string {
 		parts = append(parts, phrase.Number(more)+" more")
 	}
 	return strings.Join(parts, ", ")
+}
+
+// word returns what precedes the key of an operation.
+func (b *Became) word(i int) string {
+	if b.isBatch[i] {
+		return "SCAN batch from"
+	}
+	return operation.Of(b.kinds[i]).Word
 }
 
 // quoteShort quotes a key or value, and truncates it if it is long.
@@ -56,10 +67,15 @@ func formatOp(op *engine.Op) string {
 	text := operation.Of(op.Kind).Word + " " + quoteShort(op.Key)
 	switch {
 	case op.Kind != engine.OpScan:
+	case op.Keys != nil:
+		text = "SCAN batch of " + phrase.Count(len(*op.Keys), "key") + " from " + quoteShort(op.Key)
 	case op.To == schema.PrefixEnd(op.Key):
 		text = "SCAN PREFIX " + quoteShort(op.Key)
 	default:
 		text += " " + quoteShort(op.To)
+	}
+	if op.Reverse {
+		text += " REVERSE"
 	}
 	if op.Limit > 0 {
 		text += fmt.Sprint(" LIMIT ", op.Limit)

@@ -1,7 +1,9 @@
 package exec_test
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -55,24 +57,10 @@ func (s *mapStore) apply(op *engine.Op, isAside bool) (r engine.Result) {
 			r.Value, r.Found = s.values[op.Key]
 		}
 	case engine.OpScan:
-		if s.sortedKeys != nil {
-			i, _ := slices.BinarySearch(s.sortedKeys, op.Key)
-			for _, key := range s.sortedKeys[i:] {
-				if key >= op.To || op.Limit > 0 && len(r.Pairs) == op.Limit {
-					break
-				}
-				r.Pairs = append(r.Pairs, engine.Pair{Key: key, Value: s.values[key]})
-			}
-			break
-		}
-		for key, value := range s.values {
-			if op.Key <= key && (op.To == "" || key < op.To) {
+		for _, key := range s.scannedKeys(op) {
+			if value, exists := s.values[key]; exists {
 				r.Pairs = append(r.Pairs, engine.Pair{Key: key, Value: value})
 			}
-		}
-		slices.SortFunc(r.Pairs, func(a, b engine.Pair) int { return strings.Compare(a.Key, b.Key) })
-		if op.Limit > 0 {
-			r.Pairs = r.Pairs[:min(op.Limit, len(r.Pairs))]
 		}
 	case engine.OpIncr:
 		n, _ := strconv.ParseInt(s.values[op.Key], 10, 64)
@@ -92,6 +80,33 @@ func (s *mapStore) apply(op *engine.Op, isAside bool) (r engine.Result) {
 	return r
 }
 
+// scannedKeys returns the keys that a scan reads, in its order.
+func (s *mapStore) scannedKeys(op *engine.Op) []string {
+	if keys := op.BatchKeys(); keys != nil {
+		if !slices.IsSorted(keys) || len(slices.Compact(slices.Clone(keys))) < len(keys) || op.Limit > 0 || op.Reverse {
+			s.t.Errorf("the engine would reject the batch %+v of %q", op, keys)
+		}
+		return keys
+	}
+	keys := s.sortedKeys
+	if keys == nil {
+		keys = slices.Sorted(maps.Keys(s.values))
+	}
+	first, _ := slices.BinarySearch(keys, op.Key)
+	keys = keys[first:]
+	if op.To != "" {
+		end, _ := slices.BinarySearch(keys, op.To)
+		keys = keys[:end]
+	}
+	n := min(len(keys), cmp.Or(op.Limit, len(keys)))
+	if !op.Reverse {
+		return keys[:n]
+	}
+	keys = slices.Clone(keys[len(keys)-n:])
+	slices.Reverse(keys)
+	return keys
+}
+
 var (
 	opNames = map[engine.OpKind]string{
 		engine.OpGet: "GET", engine.OpScan: "SCAN", engine.OpPut: "PUT", engine.OpCPut: "CPUT",
@@ -105,6 +120,12 @@ func describeOp(op *engine.Op) string {
 	text := opNames[op.Kind] + " " + op.Key
 	if op.Kind == engine.OpScan {
 		text += ".." + strings.ReplaceAll(op.To, "\x00", "+")
+	}
+	if op.Keys != nil {
+		text += fmt.Sprint(" BATCH ", len(*op.Keys))
+	}
+	if op.Reverse {
+		text += " REVERSE"
 	}
 	if op.Limit > 0 {
 		text += fmt.Sprint(" LIMIT ", op.Limit)

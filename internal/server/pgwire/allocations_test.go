@@ -103,8 +103,8 @@ func TestAllocations(t *testing.T) {
 	withFakeClock(t, func(t *testing.T, s *fakeClockServer) {
 		c, socket := connectScripted(t, s, allocationTables)
 		defer c.db.Close()
-		for range 4 { // the trace reaches its full size
-			measureAllocations(c, socket, "SELECT id FROM t ORDER BY a LIMIT 40", false, measuredRuns)
+		for range 6 { // the trace reaches its full size, with a GET for each row
+			measureAllocations(c, socket, "SELECT s FROM t ORDER BY a LIMIT 30", false, measuredRuns)
 		}
 
 		var b strings.Builder

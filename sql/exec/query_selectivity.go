@@ -1,0 +1,139 @@
+package exec
+
+import (
+	"slices"
+
+	"conclave/engine"
+	"conclave/sql/bind"
+	"conclave/sql/schema"
+)
+
+// A row that an index finds costs several times as much as a row that a scan of the table finds. So if most
+// rows match, the table's scan is faster. There are no statistics, but the index has an entry for each row.
+// While a reader reads the entries in its spans, it therefore counts as many outside them. If those end
+// first, more than half of the rows match, and it scans the table.
+//
+//	entries   |···· outside ····|======= inside =======|·· outside ··|
+//
+// The count reads no row, and gives up where it would have to wait.
+
+// firstEntryQuota is the number of matches below which nothing is counted.
+const firstEntryQuota = 512
+
+// selectivity is the progress of the choice between a secondary index and its table.
+type selectivity struct {
+	spans           []schema.Span // those of the reader; nil once outside has the gaps between them
+	inside, outside spanCursor
+	entries         []string // what inside has read
+	// quota is the number of entries of inside at which outside next catches up. It then doubles.
+	quota int
+
+	isWaiting  bool // a scan is queued
+	isCounting bool // that scan is of outside
+	hasQuit    bool // the count has met an uncommitted write
+}
+
+// spanCursor reads some spans in order, a page at a time.
+type spanCursor struct {
+	spans   []schema.Span // what remains; the first begins no earlier than from
+	from    string
+	limit   int // of the queued scan; 0 for none
+	numRead int
+}
+
+// rest returns what remains of the first span.
+func (c *spanCursor) rest() schema.Span {
+	return schema.Span{From: max(c.spans[0].From, c.from), To: c.spans[0].To}
+}
+
+// advance moves past the result of the queued scan.
+func (c *spanCursor) advance(page []engine.Pair) {
+	c.numRead += len(page)
+	if c.limit > 0 && len(page) == c.limit {
+		c.from = page[len(page)-1].Key + "\x00"
+	} else {
+		c.spans = c.spans[1:]
+	}
+}
+
+// considerTable lets a scan of a secondary index change to the table, if that has no effect but on its speed.
+func (s *scan) considerTable(r *Executor) {
+	in, t := &s.reader, s.Table
+	mayGetManyRows := in.index != &t.Key && !s.IsPointLookup() && !t.ByColumn && !in.isCovered()
+	// A statement that writes or locks spends its time on that, and must lock no other rows.
+	onlyReads := r.Reads() && !r.Locks() && !r.Txn.Options.Locking
+	if !mayGetManyRows || !onlyReads || r.Catalog.Shared || r.Inspects() {
+		return
+	}
+	if !slices.ContainsFunc(s.Filter, (*bind.Expr).IsVolatile) {
+		in.selectivity = &selectivity{spans: in.spans, inside: spanCursor{spans: in.spans}, quota: firstEntryQuota}
+		in.spans = nil
+	}
+}
+
+// choose gives rd the entries of its index, or else the span of its table. It returns false if it halts the run.
+func (s *selectivity) choose(r *Executor, rd *reader) bool {
+	s.receive(r, rd)
+	hasQuota := s.inside.numRead >= s.quota
+	mustCount := hasQuota && !s.hasQuit && s.outside.numRead < s.inside.numRead
+	if mustCount && s.spans != nil {
+		s.outside.spans, s.spans = gapsBetween(s.spans, schema.PrefixSpan(rd.index.Prefix())), nil
+	}
+	switch {
+	case mustCount && len(s.outside.spans) == 0:
+		rd.selectivity, rd.isExact = nil, false
+		rd.index, rd.spans = &rd.table.Key, []schema.Span{schema.PrefixSpan(rd.table.Key.Prefix())}
+		rd.pageForServer(r)
+	case mustCount:
+		span := s.outside.rest()
+		s.outside.limit = min(s.inside.numRead-s.outside.numRead, maxPageSize)
+		op := rd.readOp(r, span)
+		op.Limit, op.Filter, op.IfLocked = s.outside.limit, unusedRead(span), engine.NoWait
+		r.enqueue(op)
+		r.isCounting = true
+	case len(s.inside.spans) == 0:
+		rd.selectivity = nil
+		rd.setEntries(s.entries)
+	default:
+		if hasQuota {
+			s.quota = 2 * s.inside.numRead
+		}
+		if r.Env.IsClient { // a script reads each span with one plain scan
+			s.inside.limit = min(s.quota-s.inside.numRead, maxPageSize)
+		}
+		op := rd.readOp(r, s.inside.rest())
+		op.Limit = s.inside.limit
+		r.enqueue(op)
+	}
+	s.isWaiting, s.isCounting = r.halted, mustCount
+	return !r.halted
+}
+
+// receive takes the result of the queued scan, if there is one.
+func (s *selectivity) receive(r *Executor, rd *reader) {
+	switch {
+	case !s.isWaiting:
+	case r.wasRefused:
+		s.hasQuit, r.wasRefused = true, false
+	case s.isCounting:
+		s.outside.advance(rd.takePairs(r))
+	default:
+		page := rd.takePairs(r)
+		s.entries = appendKeys(s.entries, page)
+		s.inside.advance(page)
+	}
+}
+
+// gapsBetween returns the parts of whole that are in none of some sorted spans.
+func gapsBetween(spans []schema.Span, whole schema.Span) (gaps []schema.Span) {
+	for _, span := range spans {
+		if whole.From < span.From {
+			gaps = append(gaps, schema.Span{From: whole.From, To: span.From})
+		}
+		whole.From = max(whole.From, span.To)
+	}
+	if whole.From < whole.To {
+		gaps = append(gaps, whole)
+	}
+	return gaps
+}
