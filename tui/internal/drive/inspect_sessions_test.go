@@ -377,6 +377,9 @@ func (in *inspection) checkResults() {
 }
 
 func (in *inspection) wantResult(r *session.Result, isNew bool) scene.Result {
+	isRequestedPicture := (isA[lang.Diagram](r.Stmt) && in.d.isDiagramRequested) ||
+		(isA[lang.Timeline](r.Stmt) && in.d.timeline.isRequested) || isA[lang.Raft](r.Stmt)
+	isShown := slices.Contains(in.d.tables, r) || (isNew && isRequestedPicture && in.s.Step.Tables == nil)
 	r = in.d.withTxnNames(r)
 	row := scene.Result{
 		Session:   r.Session,
@@ -417,7 +420,7 @@ func (in *inspection) wantResult(r *session.Result, isNew bool) scene.Result {
 	case r.Begun != nil:
 		row.Answer = in.name(idOf(r.Txn)) + " began"
 	case row.IsTrivial && r.Text != "":
-		row.Answer, row.Detail = "shown above", ""
+		row.Answer, row.Detail = cmp.Or(onlyIf(isShown, "shown above"), row.Answer), ""
 	case row.IsTrivial && r.File == "-" && !isTableResult(r):
 		summary := onlyIf(repl.Summary(r) != r.Statement, repl.Summary(r))
 		row.Detail = cmp.Or(row.Detail, cut(summary, maxDetailLen))

@@ -186,10 +186,6 @@ func (d *Driver) logResult(r *session.Result, journalLen int) {
 		shown.Statement = sanitizeSentence(strings.ReplaceAll(r.Statement, "\n", " "), maxRowBytes)
 	}
 	row := logRowOf(shown, r)
-	if row.IsTrivial && r.Text != "" {
-		// The text is not kept, and so not "shown above".
-		row.Answer, _ = answerOf(r)
-	}
 	if row.Txn != "" && focus.ParseTxn(r.Session) != 0 {
 		// The session is named like a transaction, as in a textbook's schedule.
 		row.Txn = b.name(row.TxnID)

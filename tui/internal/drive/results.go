@@ -99,7 +99,10 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row scene.Resul
 		row.IsTrivial = false
 	case row.IsTrivial && r.Text != "":
 		// The statement's output, like that of WHY, is a text in the picture's place.
-		row.Answer, row.Detail = "shown above", ""
+		row.Detail = ""
+		if b.driver.isShownAbove(r, isNew) {
+			row.Answer = "shown above"
+		}
 	case r.Begun != nil && r.Error == nil:
 		row.Answer = b.answerOfBegin(r)
 	case r.Error == nil && b.hasWaitedForTxn(r):
@@ -118,6 +121,23 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row scene.Resul
 		row.IsTrivial = false
 	}
 	return row
+}
+
+// isShownAbove reports whether the text of r is still in the picture's place: as a table that has not been
+// closed, or as the picture that the latest step has asked for, if no table covers that.
+func (d *Driver) isShownAbove(r *session.Result, isNew bool) bool {
+	if len(d.tables) > 0 {
+		return slices.Contains(d.tables, r)
+	}
+	switch r.Stmt.(type) {
+	case lang.Diagram:
+		return isNew && d.isDiagramRequested
+	case lang.Timeline:
+		return isNew && d.timeline.isRequested
+	case lang.Raft:
+		return isNew
+	}
+	return false
 }
 
 // isEmptyDiagram reports whether explainEmptyDiagram has removed the drawing of r.

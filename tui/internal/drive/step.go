@@ -81,7 +81,9 @@ func (d *Driver) Go(maxSteps int) bool {
 		if isDone || !d.Next() || d.interrupted.Load() {
 			return false
 		}
-		if d.errorAhead() != nil {
+		// The events that are still pending would replace a table with which the script ends.
+		endsWithTable := d.Ended() && d.tables != nil
+		if d.errorAhead() != nil || endsWithTable {
 			break
 		}
 	}
