@@ -67,7 +67,8 @@ func (r ScriptReport) WithoutKeepGoing() ScriptReport {
 }
 
 // Describe returns the lines to print after a replay that has differed, or after a script that has left
-// statements out, and otherwise nil. isPartial means that statements remain which LeaveOut has not counted.
+// statements out or ends in an error that may be intended, and otherwise nil.
+// isPartial means that statements remain which LeaveOut has not counted.
 func (r ScriptReport) Describe(isPartial bool) []string {
 	if r.FirstDifference != nil {
 		return r.DescribeReplay(isPartial)

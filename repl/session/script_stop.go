@@ -105,7 +105,7 @@ func stopAdvice(f Failure, notRun int, isPartial bool, keepGoing string) []strin
 		return f.remedy.stopAdvice(count)
 	}
 	if count == "" {
-		return nil
+		return f.adviceAtEnd()
 	}
 	if f.kind == invalidStatement {
 		return f.adviceAfterSyntaxError(count)
@@ -123,6 +123,16 @@ func stopAdvice(f Failure, notRun int, isPartial bool, keepGoing string) []strin
 		return []string{count + " To go on after a failure, " + keepGoing + "."}
 	}
 	return []string{count + " To go on,", "  " + f.expectationAdvice(), "  or " + keepGoing}
+}
+
+// adviceAtEnd is stopAdvice for a script that has left nothing out. It covers the errors that can be the point
+// of a file, because their own messages only advise a retry or a repair.
+func (f Failure) adviceAtEnd() []string {
+	isInFile := Place{File: f.File}.IsInFile()
+	if !isInFile || !slices.Contains(passableCodes, f.Code) {
+		return nil
+	}
+	return []string{"if the error is intended,", "  " + f.howToExpect()}
 }
 
 // isWrongName reports whether an error code means that a statement names something that does not exist,
