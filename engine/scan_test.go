@@ -136,3 +136,30 @@ func TestTraceNamesTheOptionsOfAScan(t *testing.T) {
 		noError(t, x.Rollback())
 	}
 }
+
+// The history packs its older transactions, and keeps the keys of a long batch by reference.
+func TestBatchedReadsSurvivePacking(t *testing.T) {
+	c := newHarness(t, Options{History: true})
+	c.store("a", "1", "k", "2")
+	var want [][]HistoryOp
+	for _, n := range []int{2, 5, 40} {
+		keys := []string{"a", "k"}
+		for i := len(keys); i < n; i++ {
+			keys = append(keys, fmt.Sprint("x", 10+i))
+		}
+		x := c.begin(TxnOptions{})
+		noError(t, c.await(x.Submit(view.BatchedRead(keys))))
+		noError(t, x.Rollback())
+		if want = append(want, c.History().Txns[len(want)+1].Ops); len(want[len(want)-1]) != n {
+			t.Fatalf("%d keys are recorded as %+v", n, want[len(want)-1])
+		}
+	}
+	for range 200 {
+		c.store("z", "1")
+	}
+	for i, txn := range c.History().Txns[1:4] {
+		if !reflect.DeepEqual(txn.Ops, want[i]) {
+			t.Errorf("got %+v, want %+v", txn.Ops, want[i])
+		}
+	}
+}

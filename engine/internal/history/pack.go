@@ -61,10 +61,11 @@ func packOp(b []byte, op *check.Op, start uint64) []byte {
 	if flags&opAt != 0 {
 		b = codec.AppendUint(b, op.At)
 	}
-	if op.Kind != check.Scan {
+	if op.Kind == check.Scan {
+		b = codec.AppendString(codec.AppendString(b, op.Range.Lo), op.Range.Hi)
+	} else if op.Kind != batchedRead {
 		return b
 	}
-	b = codec.AppendString(codec.AppendString(b, op.Range.Lo), op.Range.Hi)
 	return codec.AppendList(b, op.Found, func(b []byte, i check.Item) []byte {
 		b = codec.AppendString(codec.AppendString(b, i.Key), i.Value)
 		return appendVersion(codec.AppendBool(b, i.None), i.Version)
@@ -106,10 +107,11 @@ func unpackOp(d *codec.Decoder, start uint64) check.Op {
 	case flags&opAt != 0:
 		op.At = d.Uint()
 	}
-	if op.Kind != check.Scan {
+	if op.Kind == check.Scan {
+		op.Range = &check.Range{Lo: d.String(), Hi: d.String()}
+	} else if op.Kind != batchedRead {
 		return op
 	}
-	op.Range = &check.Range{Lo: d.String(), Hi: d.String()}
 	op.Found = make([]check.Item, d.Count())
 	for i := range op.Found {
 		op.Found[i] = check.Item{

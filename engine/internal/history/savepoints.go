@@ -21,7 +21,7 @@ func (l *TxnLog) applySavepointOp(op *txn.Op) []check.Op {
 	if !found || op.Kind != view.OpRollbackTo {
 		return ops
 	}
-	reads := externalReads(ops[at:])
+	reads := externalReads(expandBatches(ops[at:]))
 	// An exported history may still refer to ops, which must then not be overwritten.
 	if ops = ops[:at]; l.chunk.shared {
 		ops = slices.Clone(ops)

@@ -248,7 +248,7 @@ func (r *recorder) each(fn func(*check.Txn), buf []check.Op) {
 	for _, c := range r.chunks {
 		c.shared = c.shared || buf == nil
 		for i := range c.live {
-			fn(&c.live[i])
+			fn(withSingleReads(&c.live[i]))
 		}
 		if c.live != nil {
 			continue
@@ -261,7 +261,7 @@ func (r *recorder) each(fn func(*check.Txn), buf []check.Op) {
 				refs[0].restore(&t)
 			}
 			prev = t.Began
-			fn(&t)
+			fn(withSingleReads(&t))
 		}
 	}
 }
@@ -279,7 +279,7 @@ func (l *TxnLog) RecordOp(op *txn.Op, reply *txn.Reply, snapshot base.TS) {
 	d := operation.Of(op.Kind)
 	switch {
 	case op.Keys != nil:
-		ops = appendBatch(ops, *op.Keys, reply, readTS)
+		ops = append(ops, l.chunk.batchOf(*op.Keys, reply, readTS))
 	case op.Reverse && op.IfLocked != view.SkipLocked:
 		forward, forwardReply := forwardScanOf(op, reply)
 		ops = append(ops, l.chunk.scanOf(forward, forwardReply, readTS))

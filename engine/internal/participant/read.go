@@ -115,10 +115,10 @@ func (p *Participant) scanPairs(
 	expected, bound := p.keys.Len(), intentBound(m.ReadTS, m.UncertaintyLimit)
 	if m.Limit > 0 && m.Limit < expected {
 		expected = m.Limit
-		pairs = out.PairPool.New(m.Limit)
-	} else if m.Span.IsKey() {
+	}
+	if m.Span.IsKey() {
 		pairs = make([]msg.Pair, 0, 1)
-	} else if m.Limit > 0 && expected > longScan {
+	} else if m.Limit > 0 && m.Limit == expected && m.Limit <= maxArenaPairs {
 		pairs = out.PairPool.New(m.Limit)
 	}
 	collect := func(records []*record) bool {
@@ -129,7 +129,7 @@ func (p *Participant) scanPairs(
 				if more = m.Limit > 0 && n >= m.Limit; more {
 					break
 				}
-				list = growPairs(list, m.Limit)
+				list = growPairs(list, m.Limit, &out.PairPool)
 			}
 			if entryOf(rec) != nil && blocksRead(rec, m.Txn, bound) && !isOwnWrite(m, rec.Key) {
 				waitAt = rec
@@ -159,12 +159,18 @@ func isOwnWrite(m *msg.Scan, key string) bool {
 	return own
 }
 
-// longScan is the number of pairs after which a scan is expected to reach its limit.
-const longScan = 512
+// A scan with a high limit often finds few pairs. After shortScan pairs it takes a slice for the
+// whole limit from the pool. If there is none, its slice grows faster after longScan pairs.
+const shortScan, longScan = 32, 512
 
 // growPairs returns a copy of pairs with more capacity, but no more than limit, so that a full
 // slice means that the limit is reached.
-func growPairs(pairs []msg.Pair, limit int) []msg.Pair {
+func growPairs(pairs []msg.Pair, limit int, pool *msg.PairPool) []msg.Pair {
+	if limit > 0 && len(pairs) >= shortScan {
+		if whole := pool.New(limit); whole != nil {
+			return append(whole, pairs...)
+		}
+	}
 	capacity := max(8, 2*len(pairs))
 	if limit > 0 {
 		if len(pairs) >= longScan {
