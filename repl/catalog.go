@@ -3,6 +3,7 @@ package repl
 import (
 	"io/fs"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/course/lesson"
 	"conclave/repl/grade"
 	"conclave/repl/lang"
@@ -74,3 +75,6 @@ func (c sessionCatalog) Names(class lang.Offer, prefix string) (names []string) 
 
 // Tables implements catalog.
 func (c sessionCatalog) Tables() []*schema.Table { return c.sess().Tables() }
+
+// NodeNames implements catalog.
+func (c sessionCatalog) NodeNames() nodename.Table { return c.sess().Tooling().Names() }

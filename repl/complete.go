@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/terminal"
 	"conclave/sql/schema"
@@ -23,6 +24,8 @@ type catalog interface {
 	// that start with prefix. A directory ends in a slash.
 	Names(class lang.Offer, prefix string) []string
 	Tables() []*schema.Table
+	// NodeNames returns the table with which the parser recognizes the names of nodes.
+	NodeNames() nodename.Table
 }
 
 // newCompleter returns a Completer for statements, which takes names from cat.

@@ -13,7 +13,7 @@ func (c *completion) addArguments() {
 	var words []string
 	// An offer is what the grammar allows next: a keyword, or a class of names such as OfferKey.
 	// OfferLive and OfferDead stand for the nodes that are up and down.
-	offers := lang.Next(c.preceding())
+	offers := lang.NextFor(c.preceding(), c.NodeNames())
 	if i := slices.Index(offers, lang.OfferLive); i > 0 { // KILL is usually followed by a node
 		offers = slices.Concat(offers[i:i+1], offers[:i], offers[i+1:])
 	}

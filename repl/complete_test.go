@@ -6,12 +6,15 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/sql/schema"
 )
 
 // fakeCatalog is a catalog with a few fixed names.
 type fakeCatalog struct{ keys []string }
+
+func (fakeCatalog) NodeNames() nodename.Table { return "" }
 
 func (s fakeCatalog) Names(class lang.Offer, prefix string) (found []string) {
 	for _, name := range map[lang.Offer][]string{

@@ -7,6 +7,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/lang/input"
 	"conclave/repl/session/prompt"
@@ -39,6 +40,7 @@ func (r *runner) readEntries(reader *input.Prompt) iter.Seq2[input.Entry, error]
 				yield(input.Entry{Text: discarded}, err)
 				return
 			}
+			reader.SetNames(r.nodeNames())
 			isRefused := len(following) > 0 && !r.beginPaste(reader, append([]string{line}, following...))
 			if r.paste.reader != nil {
 				reader = r.paste.reader
@@ -69,6 +71,14 @@ func (r *runner) readEntries(reader *input.Prompt) iter.Seq2[input.Entry, error]
 			}
 		}
 	}
+}
+
+// nodeNames returns the names that the nodes have now.
+func (r *runner) nodeNames() nodename.Table {
+	if r.remote != nil {
+		return r.remote.NodeNames()
+	}
+	return r.sess.Load().Tooling().Names()
 }
 
 // readLine shows the prompt that precedes the next line of reader, and reads that line. If it is the first of a

@@ -159,7 +159,7 @@ func (p *promptLoop) runAsTyped(line string) bool {
 		label := prompt.Text(p.sess.Load().Standing())
 		p.screen.line(p.text.Style.painted(dim, label+lang.Escape(line)))
 	}
-	stmts, _ := lang.ParseLine(line, p.reader.NumLines())
+	stmts, _ := lang.ParseLineFor(line, p.reader.NumLines(), p.nodeNames())
 	if p.page = newPageLesson(p.runner, stmts); p.page != nil {
 		defer p.page.close()
 	}

@@ -5,6 +5,7 @@ import (
 	"os"
 	"time"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/compare"
 	"conclave/repl/grade"
 	"conclave/repl/lang"
@@ -43,7 +44,8 @@ type Options struct {
 	Splits    []string
 	Replicas  int
 	Sites     lang.Sites
-	Data      string // the folder that keeps the cluster, or ""
+	NodeNames nodename.Table // of the sites
+	Data      string         // the folder that keeps the cluster, or ""
 
 	// For Test only: the time limit of each script, or 0, and the file of a JUnit report, or "".
 	Timeout time.Duration
@@ -98,7 +100,7 @@ func (o *Options) Config() session.Config {
 	return session.Config{
 		NewCoordinator: o.NewCoordinator,
 
-		Nodes: o.Nodes, Seed: o.Seed, Splits: o.Splits, Sites: o.Sites,
+		Nodes: o.Nodes, Seed: o.Seed, Splits: o.Splits, Sites: o.Sites, Names: o.NodeNames,
 		Policy: policy, Lessons: o.Lessons,
 		Replicas: o.Replicas, Explore: o.Explore, Compare: compare.Scripts, Connect: o.Connect,
 		Dir:     o.Data,

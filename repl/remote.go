@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"conclave/engine/errcode"
+	"conclave/engine/protocol/nodename"
 	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/lang/input"
@@ -30,6 +31,7 @@ import (
 // interface, it keeps that type out of the browser build.
 type remoteSession interface {
 	standing() session.Standing
+	NodeNames() nodename.Table
 	refusePaste(stmts []lang.Statement)
 	// interruptLine ends the wait for the server, and reports whether there is such a wait.
 	interruptLine() bool
@@ -367,6 +369,9 @@ func (r *remoteRunner) Names(class lang.Offer, _ string) []string {
 	}
 	return nil
 }
+
+// NodeNames implements catalog.
+func (r *remoteRunner) NodeNames() nodename.Table { return r.status.Names }
 
 // Tables implements catalog.
 func (r *remoteRunner) Tables() []*schema.Table { return nil }

@@ -417,7 +417,7 @@ func (r *runner) echoStatement(rest []lang.Statement) {
 		line = st.Session + ": " + line
 	}
 	if len(rest) > 1 && rest[1].Arrow && !(r.inLesson && r.out.isTerminal) {
-		line += " " + describeStatement(rest[1].Node)
+		line += " " + describeStatement(rest[1].Node, rest[1].Names())
 	} else {
 		line = lang.Ended(line)
 	}

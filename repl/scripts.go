@@ -35,13 +35,17 @@ type script struct {
 func parseAll(o *Options) ([]script, bool) {
 	var scripts []script
 	ok := true
+	names := o.NodeNames
 	add := func(name string, src []byte, err error) {
 		if err != nil {
 			ok = false
 			fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(err.Error()))
 			return
 		}
-		stmts, syntaxErrs := lang.ParseFile(name, src)
+		stmts, syntaxErrs := lang.ParseFileFor(name, src, names)
+		if len(o.Exprs) > 0 { // the scripts share one cluster
+			names = lang.NamesAfter(stmts, names, o.NodeNames)
+		}
 		if startsCluster := len(scripts) == 0 || len(o.Exprs) == 0; startsCluster {
 			if len(syntaxErrs) > 0 {
 				stmts = firstValidStatements(src)

@@ -31,6 +31,7 @@ func (r *runner) readStdin() int {
 	r.echo = r.opts.Echo || (r.out.isTerminal && !isTyped)
 	in := &statementReader{lines: newLineReader(r.opts.Stdin, r.out.flush)}
 	for !r.sess.Load().Halted() {
+		in.reader.SetNames(r.sess.Load().Tooling().Names())
 		stmts, more := in.next()
 		isCutOff := in.hasEnded && r.interrupted.Load() // Ctrl-C has also ended the program that feeds the pipe
 		if !more || isCutOff || !r.runLine(stmts) {

@@ -224,7 +224,7 @@ func (r *runner) firstFailure(path string, timedOut *atomic.Bool, warnings *test
 	if err != nil {
 		return fileFailure(errcode.IO, paths.Cause(err).Error())
 	}
-	stmts, syntaxErrs := lang.ParseFile(path, src)
+	stmts, syntaxErrs := lang.ParseFileFor(path, src, r.opts.NodeNames)
 	if len(syntaxErrs) > 0 {
 		e := syntaxErrs[0]
 		f := session.Failure{File: e.File, Line: e.Pos.Line, Code: e.Code, Message: e.Message}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
 	"conclave/repl/lang"
@@ -149,7 +150,7 @@ func appendSummary(dst []byte, r *session.Result) []byte {
 	case r.Anomalies != nil:
 		return append(dst, "no anomaly"...)
 	}
-	return append(dst, lang.Escape(describeStatement(r.Stmt))...)
+	return append(dst, lang.Escape(describeStatement(r.Stmt, r.Names))...)
 }
 
 func beginSummary(r *session.Result) string {
@@ -168,57 +169,57 @@ func beginSummary(r *session.Result) string {
 
 // describeStatement describes the effect of a statement from its syntax alone. It returns "" if the
 // effect depends on the cluster's state.
-func describeStatement(s lang.Stmt) string {
+func describeStatement(s lang.Stmt, names nodename.Table) string {
 	switch s := s.(type) {
 	case lang.Use:
 		if s.HasNode {
-			return "session " + s.Session + " on " + s.Node.String()
+			return "session " + s.Session + " on " + s.Node.Name(names)
 		}
 		return "session " + s.Session
 	case lang.Expect:
 		return strings.Replace(lang.Canonical(s), "EXPECT ", "=> ", 1)
 	case lang.Set, lang.Cluster, lang.Reset, lang.Split:
-		return lang.Canonical(s)
+		return lang.CanonicalFor(s, names)
 	}
-	return describeFault(s)
+	return describeFault(s, names)
 }
 
 // describeFault is describeStatement for fault injection, breakpoints and stepping.
-func describeFault(s lang.Stmt) string {
+func describeFault(s lang.Stmt, names nodename.Table) string {
 	switch s := s.(type) {
 	case lang.Kill:
 		if s.Point != "" || s.Coordinator || s.All || s.Others != "" {
 			return ""
 		}
-		return s.Node.String() + " is down"
+		return s.Node.Name(names) + " is down"
 	case lang.KillClear:
 		return "no crash point is armed"
 	case lang.Drop:
-		return fmt.Sprintf("%s from %v to %v will be lost", phrase.Next(s.N.V, "message"), s.From,
-			s.To)
+		return fmt.Sprintf("%s from %v to %v will be lost", phrase.Next(s.N.V, "message"), s.From.Name(names),
+			s.To.Name(names))
 	case lang.Dup:
 		return fmt.Sprintf("%s from %v to %v will arrive twice", phrase.Next(s.N.V, "message"),
-			s.From, s.To)
+			s.From.Name(names), s.To.Name(names))
 	case lang.Delay:
 		if s.By.D == 0 {
-			return fmt.Sprintf("messages from %v to %v are no longer delayed", s.From, s.To)
+			return fmt.Sprintf("messages from %v to %v are no longer delayed", s.From.Name(names), s.To.Name(names))
 		}
-		return fmt.Sprintf("messages from %v to %v take %v longer", s.From, s.To, s.By.D)
+		return fmt.Sprintf("messages from %v to %v take %v longer", s.From.Name(names), s.To.Name(names), s.By.D)
 	case lang.Latency:
 		if s.Max.D == s.Min.D {
 			return fmt.Sprintf("a message takes %v", s.Min.D)
 		}
 		return fmt.Sprintf("a message takes %v to %v", s.Min.D, s.Max.D)
 	case lang.Disk:
-		return fmt.Sprintf(diskMessages[s.State], s.Node)
+		return fmt.Sprintf(diskMessages[s.State], s.Node.Name(names))
 	case lang.Corrupt:
-		return fmt.Sprintf("a bit of LSN %s is flipped: that record of %v is now corrupt", s.LSN, s.Node)
+		return fmt.Sprintf("a bit of LSN %s is flipped: that record of %v is now corrupt", s.LSN, s.Node.Name(names))
 	case lang.Resolve:
 		outcome := "aborted"
 		if s.Commit {
 			outcome = "committed"
 		}
-		return fmt.Sprintf("%v now treats %v as %s: a heuristic decision", s.Node, s.Txn, outcome)
+		return fmt.Sprintf("%v now treats %v as %s: a heuristic decision", s.Node.Name(names), s.Txn, outcome)
 	case lang.Auto:
 		if s.On {
 			return "a statement runs until it ends or waits"
@@ -226,7 +227,7 @@ func describeFault(s lang.Stmt) string {
 		return "nothing happens without STEP or RUN"
 	case lang.Break:
 		if s.HasNode {
-			return fmt.Sprintf("the cluster will pause when %v reaches %s", s.Node, s.Point)
+			return fmt.Sprintf("the cluster will pause when %v reaches %s", s.Node.Name(names), s.Point)
 		}
 		return fmt.Sprintf("the cluster will pause when a node reaches %s", s.Point)
 	case lang.BreakClear:

@@ -372,7 +372,7 @@ func loadScript(o *repl.Options, args []string) (script *drive.Script, isValid b
 	if !isNamed && len(src) == 0 {
 		return nil, true
 	}
-	script, errs := drive.Parse(name, src)
+	script, errs := drive.ParseFor(name, src, o.NodeNames)
 	for _, e := range errs {
 		fmt.Fprintln(o.Stderr, e.Error())
 	}

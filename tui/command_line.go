@@ -72,6 +72,7 @@ func (c *commandLine) enter() tea.Cmd {
 		return cmd
 	}
 	// The line is parsed as complete, because SQL cannot continue on a second line here.
+	c.parser.SetNames(m.scene.Names)
 	stmts, errs := c.parser.Alone(line)
 	if len(stmts)+len(errs) == 0 {
 		// The line is empty, or only a comment.

@@ -199,7 +199,7 @@ const firstLineNumber = 1
 
 // runText runs the statement that a shortcut key or a click stands for.
 func (m *model) runText(text string) tea.Cmd {
-	stmts, errs := lang.ParseLine(text, firstLineNumber)
+	stmts, errs := lang.ParseLineFor(text, firstLineNumber, m.scene.Names)
 	if len(errs) > 0 {
 		m.notice = lang.Escape(errs[0].Message)
 		return nil

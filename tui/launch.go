@@ -64,7 +64,7 @@ func newLaunch(o *repl.Options, flags *dashFlags, args []string) *launch {
 		l.main = originOf(args[0], o.Stdin)
 	}
 	if l.main.kind == scriptFile && webpage.Current == nil {
-		l.files = &fileWatcher{path: l.main.argument, lessons: o.Lessons, done: make(chan struct{})}
+		l.files = &fileWatcher{path: l.main.argument, names: o.NodeNames, lessons: o.Lessons, done: make(chan struct{})}
 		if flags.watch {
 			l.files.reloader = &reloader{path: l.main.argument}
 		}

@@ -143,6 +143,7 @@ func (p *promptLine) beginPaste(reader *input.Prompt, lines []string) *input.Ref
 		return refusal
 	}
 	reader.Session = currentSession(p.m.scene.Sessions)
+	reader.SetNames(p.m.scene.Names)
 	return reader.BeginPaste(lines)
 }
 

@@ -165,6 +165,9 @@ func (p *promptLine) parseAndRun(text string) tea.Cmd {
 		line.Paste = p.numPastes
 	}
 	var cmds []tea.Cmd
+	if !isPasted { // the lines of a paste may be ahead of the screen
+		p.reader.SetNames(m.scene.Names)
+	}
 	for _, entry := range p.reader.Add(text) {
 		cmds = append(cmds, p.runEntry(entry, line))
 	}

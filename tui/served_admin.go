@@ -27,7 +27,9 @@ func (r resetDone) notice() string {
 // resolveNode returns st with node2 as a node, even if a terminal has that name.
 func resolveNode(st lang.Statement) lang.Statement {
 	if node, isNode := lang.ResolveNode(st.Node, func(string) bool { return false }); isNode {
-		return lang.Statement{Pos: st.Pos, Node: node}
+		resolved := lang.Statement{Pos: st.Pos, Node: node}
+		resolved.SetNames(st.Names())
+		return resolved
 	}
 	return st
 }

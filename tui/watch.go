@@ -8,6 +8,7 @@ import (
 
 	tea "github.com/charmbracelet/bubbletea"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/drive"
@@ -22,6 +23,7 @@ const pollInterval = 100 * time.Millisecond
 // fileWatcher reports the saves of the script's file and, under --watch, of the files that it runs.
 type fileWatcher struct {
 	path    string
+	names   nodename.Table // of the nodes, at the start of the script
 	lessons fs.FS
 	done    chan struct{}
 	// reloader is nil without --watch.
@@ -83,7 +85,7 @@ func (f *fileWatcher) readChange() tea.Msg {
 		f.source = src
 		return sourceMsg(src)
 	}
-	v := watch.Read(f.path, f.lessons)
+	v := watch.Read(f.path, f.names, f.lessons)
 	if v.Equal(f.latest) {
 		return nil
 	}

@@ -270,7 +270,7 @@ func (l *linter) types(dir string, files []*ast.File, info *types.Info) *types.P
 	return p
 }
 
-// Import returns a package of the repository, or an empty package for any other path.
+// Import returns a package of the repository, or an empty package for any path that l has not loaded.
 func (l *linter) Import(importPath string) (*types.Package, error) {
 	if p := l.packages[importPath]; p != nil {
 		return p, nil

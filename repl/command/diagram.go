@@ -156,7 +156,7 @@ func loadScript(o *repl.Options, args []string) (s handout.Script, err error) {
 		s.Title = fmt.Sprintf("Lesson %d: %s", l.Number, strings.TrimSuffix(l.Title, "."))
 	}
 	s.Title = lang.Escape(s.Title)
-	stmts, syntaxErrs := lang.ParseFile(s.File, src)
+	stmts, syntaxErrs := lang.ParseFileFor(s.File, src, o.NodeNames)
 	if len(syntaxErrs) > 0 {
 		return s, syntaxErrs[0]
 	}

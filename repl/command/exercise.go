@@ -64,7 +64,7 @@ func (e *exerciseFlags) run(o *repl.Options, args []string) int {
 		if _, err := os.Stat(args[0]); err != nil {
 			return Usage(o, "exercise", "there is no exercise %s%s", args[0], nearExercise(args[0]))
 		}
-		rubric, err := loadRubric(args[0])
+		rubric, err := loadRubric(o, args[0])
 		if err != nil {
 			return fail(o, err)
 		}
@@ -85,10 +85,10 @@ func (e *exerciseFlags) run(o *repl.Options, args []string) int {
 }
 
 // loadRubric reads the file called name or, failing that, the rubric of the built-in exercise.
-func loadRubric(name string) (*grade.Rubric, error) {
+func loadRubric(o *repl.Options, name string) (*grade.Rubric, error) {
 	src, err := session.ReadScript(name)
 	if err == nil {
-		return grade.ParseRubric(name, src)
+		return grade.ParseRubricFor(name, src, o.NodeNames)
 	}
 	if info, statErr := os.Stat(name); statErr != nil || info.IsDir() {
 		if e, found := grade.FindExercise(name); found {

@@ -94,13 +94,13 @@ func (o commonFlags) setSites(v string) error {
 		return errors.New("takes sites: " + errs[0].Message)
 	}
 	st, _ := stmts[0].Node.(lang.Cluster)
-	if len(stmts) > 1 || lang.Canonical(st) != lang.Canonical(lang.Cluster{Sites: st.Sites}) {
+	if len(stmts) > 1 || lang.Canonical(st) != lang.Canonical(lang.Cluster{Sites: st.Sites, Names: st.Names}) {
 		return errors.New("takes only sites, such as 'A=100 | B=50'")
 	}
 	if why := lang.CheckLimits(st); why != "" {
 		return errors.New("takes sites: " + why)
 	}
-	o.Sites = st.Sites
+	o.Sites, o.NodeNames = st.Sites, st.Names
 	return nil
 }
 

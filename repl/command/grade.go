@@ -119,7 +119,7 @@ func (g *gradeFlags) run(o *repl.Options, args []string) int {
 		return Usage(o, "grade", "--verify takes its answers from DIR/right and DIR/wrong, not from %s",
 			args[0])
 	}
-	rubric, err := loadRubric(g.rubric)
+	rubric, err := loadRubric(o, g.rubric)
 	if err != nil {
 		return fail(o, err)
 	}
@@ -179,7 +179,7 @@ func (g *gradeFlags) assignmentName() string {
 // gradeForGradescope prints one JSON object, even if grading fails, and returns the exit code.
 func (g *gradeFlags) gradeForGradescope(o *repl.Options, folder string) (code int) {
 	var submission grade.Submission
-	rubric, err := loadRubric(g.rubric)
+	rubric, err := loadRubric(o, g.rubric)
 	if err == nil {
 		submission, err = grade.FindOne(folder, rubric, g.files)
 	}

@@ -103,7 +103,7 @@ func (l *loadCmd) run(o *repl.Options, args []string) int {
 	}
 	var script session.Script
 	for _, text := range o.Exprs {
-		stmts, syntaxErrs := lang.ParseLine(text, 1)
+		stmts, syntaxErrs := lang.ParseLineFor(text, 1, o.NodeNames)
 		if len(syntaxErrs) > 0 {
 			return Usage(o, "load", "%s: %s", text, syntaxErrs[0].Message)
 		}

@@ -138,7 +138,9 @@ func readExercise(f *os.File) (string, error) {
 	return string(data), nil
 }
 
-func formatSteps(st lang.Stmt) string { return strings.TrimPrefix(lang.Canonical(st), "SCHEDULE ") }
+func formatSteps(st lang.Stmt) string {
+	return strings.TrimPrefix(lang.CanonicalFor(st, ""), "SCHEDULE ")
+}
 
 // describe returns the lines that say what was read, and what was not.
 func (in scheduleInput) describe() (text string) {

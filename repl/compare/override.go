@@ -56,7 +56,7 @@ func (t *settingTracker) isOverridden() bool {
 // beforeStatement notices that a lesson has restored the default, which no result shows.
 func (t *settingTracker) beforeStatement(s *session.Sessions, st lang.Stmt) {
 	if t.lesson != nil {
-		t.assign(t.read(s), location{statement: lang.Canonical(t.lesson)})
+		t.assign(t.read(s), location{statement: lang.CanonicalFor(t.lesson, "")})
 		t.lesson = nil
 	}
 	switch st.(type) {

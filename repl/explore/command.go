@@ -109,7 +109,7 @@ func (e *exploreCommand) run(o *repl.Options, args []string) int {
 	if err != nil {
 		return command.Usage(o, "explore", "%v", err)
 	}
-	p, errs := Read(name, src)
+	p, errs := ReadFor(name, src, o.NodeNames)
 	for _, err := range errs {
 		fmt.Fprintln(o.Stderr, lang.Escape(err.Error()))
 	}
@@ -206,7 +206,7 @@ func progressPrinter(show func(line string)) func(Progress) {
 func Statement(
 	st lang.Explore, src []byte, config session.Config, stop func() bool,
 ) (e session.Explored) {
-	p, errs := Read(st.File, src)
+	p, errs := ReadFor(st.File, src, config.Names)
 	if len(errs) > 0 {
 		e.Errors = errs
 		return e

@@ -48,7 +48,7 @@ type scriptWriter struct {
 // addTransition adds the statements of the transition that run is about to apply.
 func (w *scriptWriter) addTransition(run *runner, tr transition) {
 	if tr.crashAt != 0 {
-		at := tr.crashAt.point()
+		at := tr.crashAt.point(w.program.names)
 		killAt := fmt.Sprintf("%s: KILL %s AT %s", w.operator, at.node, at.name)
 		if at.nth > 1 {
 			killAt += fmt.Sprintf(" %d", at.nth)
@@ -68,7 +68,7 @@ func (w *scriptWriter) addImmediate(run *runner) {
 // statementFor returns the statement that performs a transition.
 func (w *scriptWriter) statementFor(run *runner, tr transition) string {
 	if tr.kind != runStatement {
-		text := statement(tr.unpack())
+		text := statement(tr.unpack(w.program.names))
 		if tr.kind == engine.TransitionRecover {
 			return w.operator + ": " + text // RECOVER blocks, so it needs a spare session
 		}
@@ -161,6 +161,7 @@ func (p *Program) setupLines(run *runner) (lines []string) {
 		nodes := max(cfg.Nodes, len(cfg.Splits)+1)
 		cluster = lang.Cluster{HasNodes: true, Nodes: lang.N(int64(nodes)), Split: cfg.Splits}
 	}
+	cluster.Names = cfg.Names
 	if cfg.Replicas > 1 {
 		cluster.HasReplicas, cluster.Replicas = true, lang.N(int64(cfg.Replicas))
 	}

@@ -234,12 +234,12 @@ func (p *Program) involvedNodes(c *engine.Cluster) []string {
 		coordinator := c.NodeNames()[0]
 		for _, st := range append(slices.Clone(p.setup), t.useStatements()...) {
 			if use, is := st.Node.(lang.Use); is && use.HasNode && use.Session == t.session {
-				coordinator = use.Node.String()
+				coordinator = use.Node.Name(p.names)
 			}
 		}
 		for i := range t.stmts {
 			if begin, is := t.stmts[i].Node.(lang.Begin); is && begin.HasNode {
-				used[begin.Node.String()] = true
+				used[begin.Node.Name(p.names)] = true
 			} else if is || !t.startsWithBegin() {
 				used[coordinator] = true
 			}

@@ -192,7 +192,7 @@ var testHooks = hooks{"the oracle restarts": (*engine.Cluster).RestartOracle}
 
 func (mu *mutation) explore(t *testing.T, noReduction bool) *Report {
 	t.Helper()
-	p, errs := read("x.kv", []byte(mu.script), testHooks)
+	p, errs := read("x.kv", []byte(mu.script), "", testHooks)
 	if len(errs) > 0 {
 		t.Fatal(errs)
 	}

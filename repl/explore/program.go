@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/errcode"
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/lang/play"
 	"conclave/repl/lang/trait"
@@ -23,6 +24,7 @@ type Program struct {
 	dropsValues  bool             // see expandPlays
 	kills        bool             // the script itself crashes nodes
 	base         session.Config   // the default cluster configuration
+	names        nodename.Table   // of the nodes, after the setup
 	checks       []lang.Check     // every state is checked at the level of each; see selectChecks
 	gates        map[string]gate  // for the sessions that model an AFTER
 	hooks        hooks
@@ -55,10 +57,15 @@ type hooks map[string]func(*engine.Cluster)
 // are the setup, up to the last point at which no transaction is open. Inspection statements,
 // SAY and PAUSE are ignored, and so is EXPECT without Options.Expect. Every state is checked at the
 // level of the last CHECK, and of each earlier one that does not expect an anomaly.
-func Read(name string, src []byte) (*Program, []error) { return read(name, src, nil) }
+func Read(name string, src []byte) (*Program, []error) { return ReadFor(name, src, "") }
 
-func read(name string, src []byte, actions hooks) (*Program, []error) {
-	stmts, syntaxErrs := lang.ParseFile(name, src)
+// ReadFor is Read for a script that starts on a cluster whose nodes have the given names.
+func ReadFor(name string, src []byte, names nodename.Table) (*Program, []error) {
+	return read(name, src, names, nil)
+}
+
+func read(name string, src []byte, names nodename.Table, actions hooks) (*Program, []error) {
+	stmts, syntaxErrs := lang.ParseFileFor(name, src, names)
 	if len(syntaxErrs) > 0 {
 		errs := make([]error, len(syntaxErrs))
 		for i, e := range syntaxErrs {
@@ -79,6 +86,7 @@ func read(name string, src []byte, actions hooks) (*Program, []error) {
 	if err != nil {
 		return nil, []error{err}
 	}
+	p.names = lang.NamesAfter(p.setup, names, names)
 	p.addDeadlines()
 	p.expectations = readExpectations(stmts, kept)
 	p.checks = p.selectChecks(checks)
@@ -90,7 +98,8 @@ func read(name string, src []byte, actions hooks) (*Program, []error) {
 	return p, nil
 }
 
-// resolveNodes makes KILL node2 and RECOVER node2 mean n2, unless the script has such a session.
+// resolveNodes makes KILL node2 and RECOVER node2 mean n2, unless the script has such a session. A
+// statement whose session has the name of a node becomes invalid.
 func resolveNodes(stmts []lang.Statement) {
 	sessions := map[string]bool{}
 	for _, st := range stmts {
@@ -104,6 +113,7 @@ func resolveNodes(stmts []lang.Statement) {
 	}
 	isSession := func(name string) bool { return sessions[name] }
 	for i := range stmts {
+		stmts[i].Bind(stmts[i].Names())
 		stmts[i].Node, _ = lang.ResolveNode(stmts[i].Node, isSession)
 	}
 }
@@ -116,6 +126,9 @@ func (p *Program) filter(stmts []lang.Statement) (kept, checks []lang.Statement,
 		st.Session = cmp.Or(st.Session, current)
 		if why := lang.WhyUnexplorable(st.Node); why != "" {
 			return nil, nil, p.errorAt(st, "UNSUPPORTED: %s", why)
+		}
+		if bad, isInvalid := st.Node.(lang.Invalid); isInvalid {
+			return nil, nil, p.errorAt(st, "%s: %s", bad.Err.Code, bad.Err.Message)
 		}
 		does := lang.RowOf(st.Node).Does // the statement's traits
 		switch node := st.Node.(type) {
@@ -303,7 +316,7 @@ func (p *Program) contains(matches func(lang.Stmt) bool) bool {
 // operator returns an unused session name, for the fault statements of a counterexample.
 func (p *Program) operator() string {
 	name := "op"
-	for p.threadIndex(name) >= 0 {
+	for p.threadIndex(name) >= 0 || p.names.Number(name) != 0 {
 		name += "-"
 	}
 	return name
@@ -317,9 +330,10 @@ func (p *Program) threadIndex(session string) int {
 // On sets the cluster configuration to use where the script does not give one.
 func (p *Program) On(c session.Config) {
 	p.base = session.Config{
-		Nodes: c.Nodes, Seed: c.Seed, Splits: c.Splits, Replicas: c.Replicas, Sites: c.Sites,
+		Nodes: c.Nodes, Seed: c.Seed, Splits: c.Splits, Replicas: c.Replicas, Sites: c.Sites, Names: c.Names,
 		Tooling: session.ToolingConfig{Exercises: c.Tooling.Exercises},
 	}
+	p.names = lang.NamesAfter(p.setup, c.Names, c.Names)
 }
 
 // clusterConfig returns the configuration of the initial cluster, and the setup without its leading
@@ -334,7 +348,7 @@ func (p *Program) clusterConfig() (cfg session.Config, rest []lang.Statement) {
 		return cfg, rest
 	}
 	if c.Sites != nil || c.HasNodes || c.Split != nil {
-		cfg.Sites = c.Sites
+		cfg.Sites, cfg.Names = c.Sites, c.Names
 	}
 	if c.HasNodes && int(c.Nodes.V) != cmp.Or(cfg.Nodes, 3) { // as in a session, where 0 means 3
 		cfg.Nodes, cfg.Splits = int(c.Nodes.V), nil

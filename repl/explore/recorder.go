@@ -47,7 +47,7 @@ func (rec *recorder) add(lines ...string) {
 }
 
 func (rec *recorder) execute(line string) (results []session.Result) {
-	stmts, errs := lang.ParseFile("example", []byte(line))
+	stmts, errs := lang.ParseFileFor("example", []byte(line), rec.sessions.Tooling().Names())
 	if len(errs) > 0 {
 		rec.err = errs[0]
 	}

@@ -30,7 +30,7 @@ func (run *runner) findIndependent() (tr transition, found bool) {
 		}
 	}
 	if m, found := run.cluster.Explorer().FirstIndependent(p); found {
-		return pack(m), true
+		return pack(m, run.program.names), true
 	}
 	return tr, false
 }
@@ -64,7 +64,7 @@ func (run *runner) pendingInput() *engine.PendingInput {
 		Lossy:  run.isLossy(),
 	}
 	if run.crashTarget != 0 {
-		p.Victim = nodeName(run.crashTarget)
+		p.Victim = run.program.names.Name(int(run.crashTarget))
 	}
 	for i := range run.threads {
 		t := &run.threads[i]

@@ -231,7 +231,7 @@ func TestUnsoundReductionIsDetected(t *testing.T) {
 	}
 	s.findIndependent = func(run *runner) (tr transition, found bool) {
 		if moves := run.cluster.Explorer().Transitions(); len(moves) > 0 {
-			return pack(moves[0]), true
+			return pack(moves[0], ""), true
 		}
 		return tr, false
 	}

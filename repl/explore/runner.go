@@ -148,8 +148,9 @@ func (run *runner) apply(tr transition) error {
 	run.used.count(tr)
 	if kept := int(tr.kept); tr.crashes() {
 		run.setCrashTarget(tr.crashTarget)
-		if i, found := slices.BinarySearch(run.crashed, tr.crashedNode()); !found {
-			run.crashed = slices.Insert(run.crashed, i, tr.crashedNode())
+		node := tr.crashedNode(run.program.names)
+		if i, found := slices.BinarySearchFunc(run.crashed, node, run.program.names.Compare); !found {
+			run.crashed = slices.Insert(run.crashed, i, node)
 		}
 		run.cluster.Explorer().ChooseTails(func(unsynced int) int {
 			run.unsynced = unsynced
@@ -159,7 +160,7 @@ func (run *runner) apply(tr transition) error {
 		run.setCrashTarget(run.crashTarget) // the network may be reliable from now on
 	}
 	if tr.crashAt != 0 {
-		at := tr.crashAt.point()
+		at := tr.crashAt.point(run.program.names)
 		if err := run.cluster.KillAt(at.node, at.name, at.nth); err != nil {
 			return err
 		}
@@ -175,7 +176,7 @@ func (run *runner) apply(tr transition) error {
 	}
 	if tr.kind == runStatement {
 		run.runNext(int(tr.thread))
-	} else if err := run.cluster.Explorer().Apply(tr.unpack()); err != nil {
+	} else if err := run.cluster.Explorer().Apply(tr.unpack(run.program.names)); err != nil {
 		return err
 	}
 	// A crash may have ended an operation of a saga or service. They poll for that in the cluster's
@@ -195,7 +196,7 @@ func (run *runner) canStillCrash(node string) bool {
 	case run.program.kills, left > 1, left == 1 && !run.reduce:
 		return true
 	case left == 1:
-		return nodeName(run.crashTarget) == node
+		return run.program.names.Name(int(run.crashTarget)) == node
 	}
 	return false
 }
@@ -259,7 +260,7 @@ func (run *runner) submitWithoutWaiting(st lang.Stmt) (text string) {
 	stmt := st.(lang.Recover)
 	var nodes []string
 	for _, id := range stmt.Nodes() {
-		nodes = append(nodes, id.String())
+		nodes = append(nodes, id.Name(run.program.names))
 	}
 	if stmt.All {
 		live := run.cluster.LiveNodes()

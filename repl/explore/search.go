@@ -164,7 +164,7 @@ func (s *search) crashTargets(left int) []uint8 {
 	list := []uint8{0}
 	for _, n := range s.nodes {
 		if left == 1 && s.reduce {
-			list = append(list, nodeNumber(n))
+			list = append(list, nodeNumber(n, s.program.names))
 		}
 	}
 	return list

@@ -3,10 +3,9 @@ package explore
 import (
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"conclave/engine"
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/util/text/phrase"
 )
@@ -28,34 +27,31 @@ type transition struct {
 // runStatement is the kind of transition in which a session runs its next statement.
 const runStatement engine.TransitionKind = 0
 
-var (
-	pointNames = lang.Points()
-	nodeNames  = func() (names [engine.MaxNodes + 1]string) {
-		for i := range names {
-			names[i] = "n" + strconv.Itoa(i)
-		}
-		return names
-	}()
-)
+var pointNames = lang.Points()
 
 // crashSite packs a node, a crash point and its occurrence number.
 type crashSite uint32
 
-func crashSiteOf(p point) crashSite {
+func crashSiteOf(p point, names nodename.Table) crashSite {
 	number := slices.Index(pointNames, p.name)
-	return crashSite(nodeNumber(p.node))<<16 | crashSite(number)<<8 | crashSite(p.nth)
+	return crashSite(nodeNumber(p.node, names))<<16 | crashSite(number)<<8 | crashSite(p.nth)
 }
 
-func (s crashSite) point() point {
-	return point{nodeName(uint8(s >> 16)), pointNames[uint8(s>>8)], int(uint8(s)), 0}
+func (s crashSite) point(names nodename.Table) point {
+	return point{names.Name(int(s.node())), pointNames[uint8(s>>8)], int(uint8(s)), 0}
 }
 
-func nodeNumber(name string) uint8 {
-	n, _ := strconv.Atoi(strings.TrimPrefix(name, "n"))
-	return uint8(n)
-}
+func (s crashSite) node() uint8 { return uint8(s >> 16) }
 
-func nodeName(n uint8) string { return nodeNames[n] }
+// nodeNumber returns the number of a node that the engine has named. Node 0 would silently drop transitions from
+// the search.
+func nodeNumber(name string, names nodename.Table) uint8 {
+	number := names.Number(name)
+	if number == 0 {
+		panic("explore: unknown node " + name)
+	}
+	return uint8(number)
+}
 
 // timers lists the names of all timers. An election timer has a range in place of a transaction.
 var timers = append(lang.Timers(), election)
@@ -63,20 +59,20 @@ var timers = append(lang.Timers(), election)
 const election = "election"
 
 // pack packs an engine transition.
-func pack(m engine.Transition) transition {
+func pack(m engine.Transition, names nodename.Table) transition {
 	tr := transition{kind: m.Kind, message: uint32(m.Message), txn: uint16(m.Txn)}
 	if m.Node != "" {
-		tr.node = nodeNumber(m.Node)
+		tr.node = nodeNumber(m.Node, names)
 	}
 	tr.timer = uint8(slices.Index(timers, m.Timer) + 1)
 	return tr
 }
 
 // unpack returns the engine's form of the transition.
-func (tr transition) unpack() engine.Transition {
+func (tr transition) unpack(names nodename.Table) engine.Transition {
 	m := engine.Transition{Kind: tr.kind, Message: uint64(tr.message), Txn: uint64(tr.txn)}
 	if tr.node != 0 {
-		m.Node = nodeName(tr.node)
+		m.Node = names.Name(int(tr.node))
 	}
 	if tr.timer != 0 {
 		m.Timer = timers[tr.timer-1]
@@ -88,11 +84,11 @@ func (tr transition) unpack() engine.Transition {
 func (tr transition) crashes() bool { return tr.kind == engine.TransitionKill || tr.crashAt != 0 }
 
 // crashedNode returns the node that the transition crashes.
-func (tr transition) crashedNode() string {
+func (tr transition) crashedNode(names nodename.Table) string {
 	if tr.crashAt != 0 {
-		return tr.crashAt.point().node
+		return names.Name(int(tr.crashAt.node()))
 	}
-	return nodeName(tr.node)
+	return names.Name(int(tr.node))
 }
 
 // statement returns the statement that performs an engine transition.

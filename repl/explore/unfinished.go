@@ -78,7 +78,7 @@ func (run *runner) unfinished() (u unfinished) {
 	u.hasArmed = len(kills) > 0
 	for _, view := range run.cluster.ArmedCrashPoints() {
 		p := armedPoint{node: view.Node, point: view.Point}
-		p.isRepeated = timesNeeded(kills, view.Node, view.Point) > 1
+		p.isRepeated = timesNeeded(kills, lang.NodeID(run.program.names.Number(view.Node)), view.Point) > 1
 		if !slices.Contains(u.armed, p) {
 			u.armed = append(u.armed, p)
 		}
@@ -129,10 +129,9 @@ func (run *runner) killsAtPoints() (kills []killAtPoint) {
 }
 
 // timesNeeded returns how often a node may have to reach a crash point for all of kills to fire.
-func timesNeeded(kills []killAtPoint, node, point string) (times int64) {
-	isNode := func(id lang.NodeID) bool { return id.String() == node }
+func timesNeeded(kills []killAtPoint, node lang.NodeID, point string) (times int64) {
 	for _, kill := range kills {
-		if kill.point == point && (kill.nodes == nil || slices.ContainsFunc(kill.nodes, isNode)) {
+		if kill.point == point && (kill.nodes == nil || slices.Contains(kill.nodes, node)) {
 			times += kill.times
 		}
 	}

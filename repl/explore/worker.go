@@ -196,7 +196,7 @@ func (x *expander) try(tr transition) {
 	for _, p := range points {
 		if x.mayCrash(p.node) {
 			for _, tr.crashTarget = range x.crashTargets(x.options.Crashes - x.used.crashes - 1) {
-				tr.crashAt, tr.kept = crashSiteOf(p), 0
+				tr.crashAt, tr.kept = crashSiteOf(p, x.runner.program.names), 0
 				_, unsynced := x.visit(tr)
 				x.tryTornTails(tr, unsynced)
 			}
@@ -312,7 +312,7 @@ func (x *expander) enabled(regular, faults []transition) (_, _ []transition) {
 	}
 	o := x.options
 	for _, m := range run.cluster.Explorer().Transitions() {
-		tr := pack(m)
+		tr := pack(m, run.program.names)
 		regular = append(regular, tr)
 		if m.Kind == engine.TransitionDeliver && x.used.drops < o.Drops {
 			tr.kind = engine.TransitionDrop
@@ -326,12 +326,12 @@ func (x *expander) enabled(regular, faults []transition) (_, _ []transition) {
 	live := run.cluster.LiveNodes()
 	for _, n := range x.nodes {
 		if x.mayCrash(n) && slices.Contains(live, n) {
-			faults = append(faults, transition{kind: engine.TransitionKill, node: nodeNumber(n)})
+			faults = append(faults, transition{kind: engine.TransitionKill, node: nodeNumber(n, run.program.names)})
 		}
 	}
 	for _, n := range run.crashed {
 		if !slices.Contains(live, n) {
-			faults = append(faults, transition{kind: engine.TransitionRecover, node: nodeNumber(n)})
+			faults = append(faults, transition{kind: engine.TransitionRecover, node: nodeNumber(n, run.program.names)})
 		}
 	}
 	return regular, faults
@@ -340,7 +340,7 @@ func (x *expander) enabled(regular, faults []transition) (_, _ []transition) {
 // mayCrash reports whether a transition from this state may crash the node.
 func (x *expander) mayCrash(node string) bool {
 	left := x.options.Crashes - x.used.crashes
-	return left > 1 || left == 1 && (!x.reduce || nodeName(x.crashTarget) == node)
+	return left > 1 || left == 1 && (!x.reduce || x.runner.program.names.Name(int(x.crashTarget)) == node)
 }
 
 // applyIndependent applies independent transitions until none is enabled, and returns them. It

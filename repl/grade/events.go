@@ -9,6 +9,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/errcode"
 	"conclave/engine/operation"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/view"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -63,6 +64,7 @@ func (e *event) String() string {
 
 // eventLog records the events of one cluster.
 type eventLog struct {
+	names  nodename.Table // of the nodes, when the submission has ended
 	events []event
 	txns   map[string]*loggedTxn
 	seq    uint64 // of the last trace event that was read

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 )
@@ -114,6 +115,27 @@ func parsePattern(kind string, expect lang.Expect, bound map[string]bool) (patte
 	return p, nil
 }
 
+// forNodes returns the pattern with its nodes in the case of their chosen names.
+func (p pattern) forNodes(names nodename.Table) pattern {
+	respelled := pattern{isNegated: p.isNegated}
+	for _, terms := range p.alternatives {
+		terms = slices.Clone(terms)
+		for i, t := range terms {
+			if t.column == colNode {
+				terms[i].value = result.RespellNodes(t.value, names)
+			}
+		}
+		respelled.alternatives = append(respelled.alternatives, terms)
+	}
+	return respelled
+}
+
+// checkNodes returns why an expectation of a rubric could never match, or "". Only a result shows which other
+// columns hold nodes.
+func checkNodes(expect lang.Expect, names nodename.Table) (problem string) {
+	return result.CheckNodePairs(expect, names, func(column string) bool { return strings.EqualFold(column, "node") })
+}
+
 // match is an event that satisfies the constant terms of an alternative.
 type match struct {
 	event *event
@@ -129,6 +151,7 @@ type goal struct {
 // query is the search of one task.
 type query struct {
 	events     []event
+	names      nodename.Table // of the nodes in the events
 	goals      []goal
 	candidates candidates        // what the task's tables allow for each transaction variable
 	values     map[string]string // of the variables that are bound
@@ -244,7 +267,7 @@ func findRow(expect lang.Expect, last *result.Result) (failure string) {
 				return last.Statement + " has no column " + name
 			}
 			rows = slices.DeleteFunc(rows, func(row []result.Cell) bool {
-				one := result.Result{Rows: &result.Table{Columns: columns, Rows: [][]result.Cell{row}}}
+				one := result.Result{Rows: &result.Table{Columns: columns, Rows: [][]result.Cell{row}}, Names: last.Names}
 				return one.Fits(lang.ExpectPairs{{Key: name, Value: pair.Value}}) == isUnequal
 			})
 		}

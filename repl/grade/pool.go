@@ -42,7 +42,7 @@ const maxWorkers = 4
 // Grader grades submissions in worker processes.
 type Grader struct {
 	Rubric  *Rubric
-	Cluster session.Config // only Nodes, Replicas, Seed, Sites and Splits are used
+	Cluster session.Config // only Nodes, Replicas, Seed, Sites, Names and Splits are used
 	Timeout time.Duration  // of processor time
 	Memory  int            // in MiB
 	Events  bool           // each Result includes the event log
@@ -196,7 +196,8 @@ func (g *Grader) startWorker() (*worker, error) {
 	job := assignment{
 		RubricFile: g.Rubric.File, RubricSource: g.Rubric.Source, Timeout: g.Timeout,
 		Memory: uint64(g.Memory) << 20, Nodes: g.Cluster.Nodes, Replicas: g.Cluster.Replicas,
-		Seed: g.Cluster.Seed, Splits: g.Cluster.Splits, Sites: g.Cluster.Sites, Events: g.Events,
+		Seed: g.Cluster.Seed, Splits: g.Cluster.Splits, Sites: g.Cluster.Sites, Names: g.Cluster.Names,
+		Events:  g.Events,
 		Allowed: g.Allowed,
 	}
 	var setupErr string

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
 	"conclave/repl/result"
@@ -64,14 +65,17 @@ var (
 )
 
 // ParseRubric parses and checks a rubric. Each error starts with a position in the file.
-func ParseRubric(file string, src []byte) (*Rubric, error) {
+func ParseRubric(file string, src []byte) (*Rubric, error) { return ParseRubricFor(file, src, "") }
+
+// ParseRubricFor is ParseRubric for a rubric that starts on a cluster whose nodes have the given names.
+func ParseRubricFor(file string, src []byte, names nodename.Table) (*Rubric, error) {
 	src = textfile.Decode(src)
 	r := &Rubric{File: file, Source: src, hints: map[int]string{}, kinds: map[int]string{},
 		patterns: map[int]pattern{}}
 	if bad := textfile.Check(src); bad != nil { // the parser does not see the lines of patterns
 		return nil, r.errorAt(bad.Line, "%s", bad.Message())
 	}
-	stmts, syntaxErrs := lang.ParseFile(file, r.script())
+	stmts, syntaxErrs := lang.ParseFileFor(file, r.script(), names)
 	if len(syntaxErrs) > 0 {
 		errs := make([]error, len(syntaxErrs))
 		for i, e := range syntaxErrs {
@@ -82,7 +86,7 @@ func ParseRubric(file string, src []byte) (*Rubric, error) {
 	if err := r.readMarkers(); err != nil {
 		return nil, err
 	}
-	if err := r.checkOKs(stmts); err != nil {
+	if err := cmp.Or(r.checkOKs(stmts), r.checkNodes(stmts)); err != nil {
 		return nil, err
 	}
 	task := -1 // the index of the task that contains st; -1 before the first
@@ -120,6 +124,23 @@ func ParseRubric(file string, src []byte) (*Rubric, error) {
 		}
 	}
 	return r, nil
+}
+
+// checkNodes refuses node=n2 for a named node. Left to the run, it would cost every student the task.
+func (r *Rubric) checkNodes(stmts []lang.Statement) error {
+	isAfterData := false // the latest result may have a column or a key that is called node
+	for _, st := range stmts {
+		expect, isExpect := st.Node.(lang.Expect)
+		kind := r.kinds[st.Pos.Line]
+		if !isExpect {
+			isAfterData = lang.TreeOf(st.Node) != nil || !lang.RowOf(st.Node).Does.Has(lang.Inspects)
+		} else if kind == kindEvent || kind == kindNoEvent || !isAfterData {
+			if problem := checkNodes(expect, st.Names()); problem != "" {
+				return r.errorAt(st.Pos.Line, "%s", problem)
+			}
+		}
+	}
+	return nil
 }
 
 // checkOKs refuses a lower-case ok after a GET or a SELECT. Left to the run, it would cost every student the task.

@@ -143,6 +143,7 @@ func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, 
 		a.runSubmission(textfile.Decode(src))
 		if a.log != nil {
 			a.log.finish(a.sess)
+			a.log.names = a.sess.Tooling().Names()
 		}
 	})
 	if a.rubric.listsEvents {
@@ -189,6 +190,7 @@ func (a *attempt) runSubmission(src []byte) {
 	a.result.IsEmpty = true
 	for numDone := 0; numDone < len(lines) && !a.sess.Quit(); {
 		reader.ContinueAfter(numDone)
+		reader.SetNames(a.sess.Tooling().Names())
 		unit := readUnit(&reader, lines[numDone:])
 		if err := unit.FirstError(); err != nil && unit.Last > unit.First {
 			numDone = lastRejectedLine(unit, lines)
@@ -288,7 +290,7 @@ func (a *attempt) runTask(t Task) TaskResult {
 	outcome := TaskResult{Passed: true}
 	checks := query{candidates: candidates{}}
 	if t.hasPatterns {
-		checks.events = a.log.events
+		checks.events, checks.names = a.log.events, a.log.names
 	}
 	last := session.Result{Statement: "the previous line"}
 	for i, st := range t.stmts {
@@ -333,12 +335,19 @@ func (a *attempt) runTask(t Task) TaskResult {
 // check evaluates an expectation that EXPECT cannot, and returns why it does not hold, or "". last
 // is the result before it.
 func (r *Rubric) check(st lang.Statement, q *query, last *session.Result) (failure string) {
-	kind := r.kinds[st.Pos.Line]
+	kind, expect := r.kinds[st.Pos.Line], st.Node.(lang.Expect)
+	problem := last.CheckNodes(expect)
+	if kind == kindEvent || kind == kindNoEvent {
+		problem = checkNodes(expect, q.names)
+	}
+	if problem != "" {
+		return problem
+	}
 	switch kind {
 	case kindNoRow:
-		failure = findRow(st.Node.(lang.Expect), last)
+		failure = findRow(expect, last)
 	case kindEvent, kindNoEvent:
-		failure = q.add(r.patterns[st.Pos.Line])
+		failure = q.add(r.patterns[st.Pos.Line].forNodes(q.names))
 	default: // a row of a table, with a variable
 		if failure = q.candidates.narrow(st, last); failure != "" || q.events == nil {
 			return failure
@@ -350,6 +359,6 @@ func (r *Rubric) check(st lang.Statement, q *query, last *session.Result) (failu
 	if failure == "" {
 		return ""
 	}
-	want := strings.TrimPrefix(lang.Canonical(st.Node), "EXPECT")
+	want := strings.TrimPrefix(lang.Canonical(expect), "EXPECT")
 	return fmt.Sprintf("expected%s, but %s.", strings.TrimRight(" "+kind, " ")+want, failure)
 }

@@ -21,6 +21,7 @@ func (r *Rubric) withoutSetup(config session.Config, src []byte) []byte {
 	text := splitLines(src)
 	lines := make([][]lang.Statement, len(text)) // the statements that end in each line
 	var reader input.Reader
+	reader.SetNames(config.Names)
 	started := false
 	for unit := range reader.Read(text) {
 		if len(unit.Stmts) > 0 && !started {
@@ -73,7 +74,7 @@ func matchSetup(lines [][]lang.Statement, setup []lang.Statement) map[int]bool {
 			_, isSet := st.Node.(lang.Set)
 			switch {
 			case len(setup) > 0 && st.Session == setup[0].Session &&
-				lang.Canonical(st.Node) == lang.Canonical(setup[0].Node):
+				lang.CanonicalFor(st.Node, "") == lang.CanonicalFor(setup[0].Node, ""):
 				setup = setup[1:]
 			case !isIncidental(st) && !isQuery(st):
 				return nil

@@ -13,6 +13,7 @@ import (
 	"runtime/metrics"
 	"time"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/util/osfile/paths"
@@ -45,6 +46,7 @@ type assignment struct {
 	Seed            uint64
 	Splits          []string
 	Sites           lang.Sites
+	Names           nodename.Table
 }
 
 // setupTimeout returns the timeout of the rubric's set-up alone.
@@ -94,8 +96,8 @@ func Work(config session.Config, in io.Reader, out io.Writer) error {
 	config.Replicas = job.Replicas
 	config.Seed = job.Seed
 	config.Splits = job.Splits
-	config.Sites = job.Sites
-	rubric, err := ParseRubric(job.RubricFile, job.RubricSource)
+	config.Sites, config.Names = job.Sites, job.Names
+	rubric, err := ParseRubricFor(job.RubricFile, job.RubricSource, job.Names)
 	if err == nil {
 		rubric.listsEvents = job.Events
 		rubric.allowed = job.Allowed

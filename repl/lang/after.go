@@ -63,7 +63,7 @@ func (a After) read(c *cursor) Stmt {
 func (a After) write(w *writer) {
 	w.emit(a.Delay.String())
 	w.emitIf(a.Session != "", kw(a.Session+":"))
-	w.emit(Canonical(a.Then))
+	w.emit(CanonicalFor(a.Then, w.names))
 }
 
 func (a After) limits(l *limits) {

@@ -35,6 +35,10 @@ type Statement struct {
 	// canonical caches the canonical text. The parser sets it when the source is already canonical,
 	// as most lines of a long script are. To change Node, build a new Statement.
 	canonical string
+	// names has the names of the nodes for which the statement was parsed, and hasChosenName says
+	// whether its text had one of them.
+	names         nodename.Table
+	hasChosenName bool
 }
 
 // KeepText caches the canonical text, for callers that run the statement many times.
@@ -47,7 +51,7 @@ func (s Statement) Canonical() string {
 	if s.canonical != "" {
 		return s.canonical
 	}
-	return Canonical(s.Node)
+	return CanonicalFor(s.Node, s.names)
 }
 
 // Stmt is a syntax tree node: a value of a type listed in the statement table (table_*.go), an

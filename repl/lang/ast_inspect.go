@@ -1,6 +1,10 @@
 package lang
 
-import "slices"
+import (
+	"slices"
+
+	"conclave/engine/protocol/nodename"
+)
 
 // Inspection statements.
 type (
@@ -152,6 +156,8 @@ type (
 		HasRanges bool
 		Ranges    Num
 		Sites     Sites // nil without SITES
+		// Names has the labels of SITES, or the names that NODES has in place of a number.
+		Names nodename.Table
 	}
 	Reset struct{} // RESET
 	// Split is SPLIT key [ON node].

@@ -74,7 +74,7 @@ func (p *Parser) couldBeStatement(line string, first token) bool {
 	if first.kind == kSQL {
 		return !parse.Try(first.text, parse.Pos{}).IsRejected
 	}
-	alone := Parser{Typed: true, postgres: p.postgres, correctionDepth: maxCorrectionDepth}
+	alone := Parser{Typed: true, postgres: p.postgres, names: p.names, correctionDepth: maxCorrectionDepth}
 	stmts, _ := alone.parseText(nil, line, 1)
 	return len(stmts) > 0 && hasValidStatement(stmts[:1])
 }
@@ -167,7 +167,7 @@ func (p *Parser) continuesAsComment(line string) bool {
 	if !strings.Contains(line, "*/") {
 		return len(statement) <= maxPrefixLen
 	}
-	trial := Parser{postgres: p.postgres, correctionDepth: maxCorrectionDepth}
+	trial := Parser{postgres: p.postgres, names: p.names, correctionDepth: maxCorrectionDepth}
 	stmts, _ := trial.Line(nil, statement+"\n"+line, 1)
 	return len(stmts) == 0 || hasValidStatement(stmts[:1])
 }

@@ -2,9 +2,11 @@ package lang
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang/trait"
 	"conclave/util/text/kvtext"
 	"conclave/util/text/phrase"
@@ -15,20 +17,23 @@ import (
 // if it parses.
 
 // correct improves err, the error of the statement toks, if it can tell what was meant.
-func correct(toks []token, err *Error) {
+func correct(toks []token, names nodename.Table, err *Error) {
 	if !correctTxnID(toks, err) {
-		correctSynonym(toks, err)
+		correctSynonym(toks, names, err)
 		correctClusterOption(toks, err)
 		correctConditionalPut(toks, err)
 		correctSessionArgument(toks, err)
 		correctSagaStep(toks, err)
-		correctDropOfCommit(toks, err)
+		correctDropOfCommit(toks, names, err)
 	}
 }
 
 // tryParse returns the statement of toks, which ends with a terminator, or nil if it has an error.
-func tryParse(toks []token) Stmt {
-	c := &cursor{toks: slices.Clone(toks)}
+func tryParse(toks []token) Stmt { return tryParseFor(toks, "") }
+
+// tryParseFor is tryParse for a cluster whose nodes have the given names.
+func tryParseFor(toks []token, names nodename.Table) Stmt {
+	c := &cursor{toks: slices.Clone(toks), names: names}
 	st := c.statement()
 	c.end()
 	if c.err != nil {
@@ -52,16 +57,19 @@ func misspeltKeyword(toks []token) string {
 }
 
 // spellOut returns st for a message, or "" if it is too long.
-func spellOut(st Stmt) string {
+func spellOut(st Stmt) string { return spellOutFor(st, "") }
+
+// spellOutFor is spellOut for a cluster whose nodes have the given names.
+func spellOutFor(st Stmt, names nodename.Table) string {
 	const longest = 60
-	if text := kvtext.EscapeUnsafe(Canonical(st)); len(text) <= longest {
+	if text := kvtext.EscapeUnsafe(CanonicalFor(st, names)); len(text) <= longest {
 		return text
 	}
 	return ""
 }
 
 // correctSynonym handles a statement of another system: START n1 is RECOVER n1, and SHOW LOG n1 is WAL n1.
-func correctSynonym(toks []token, err *Error) {
+func correctSynonym(toks []token, names nodename.Table, err *Error) {
 	if fold(toks[0].text, "SHOW") && err.Pos == toks[1].pos {
 		toks = toks[1:]
 	}
@@ -74,9 +82,9 @@ func correctSynonym(toks []token, err *Error) {
 		return
 	}
 	for _, name := range synonym.Names(synonym.Statement, first.text) {
-		st := tryParse(append(wordsAt(first.pos, name), toks[1:]...))
-		if st != nil && spellOut(st) != "" {
-			err.Meant = spellOut(st)
+		st := tryParseFor(append(wordsAt(first.pos, name), toks[1:]...), names)
+		if st != nil && spellOutFor(st, names) != "" {
+			err.Meant = spellOutFor(st, names)
 			err.Message = "unknown word " + clip(first.text) + ": use " + err.Meant
 			return
 		}
@@ -155,15 +163,13 @@ func correctSagaStep(toks []token, err *Error) {
 	err.Message = "STEP runs the cluster's next event. For a step of a saga, write " + meant
 }
 
-// loseCommit is the part of a transaction that loses its COMMIT message from n1 to n3.
-const loseCommit = "BREAK decision.logged; COMMIT; DROP n1 n3; BREAK CLEAR; RUN"
-
 // correctDropOfCommit handles a DROP that selects the COMMIT message by its kind, as in DROP COMMIT TO n3.
-func correctDropOfCommit(toks []token, err *Error) {
+func correctDropOfCommit(toks []token, names nodename.Table, err *Error) {
 	isCommit := func(t token) bool { return t.kind == kWord && foldIn(t.text, []string{"COMMIT", "DECISION"}) }
 	if fold(toks[0].text, "DROP") && slices.ContainsFunc(toks, isCommit) {
-		err.Message = "DROP takes nodes (see HELP DROP). To lose the COMMIT from a coordinator n1 to a participant n3, " +
-			"commit with " + loseCommit
+		err.Message = fmt.Sprintf("DROP takes nodes (see HELP DROP). To lose the COMMIT from a coordinator %s to a "+
+			"participant %s, commit with BREAK decision.logged; COMMIT; DROP %[1]s %[2]s; BREAK CLEAR; RUN",
+			names.Name(1), names.Name(3))
 	}
 }
 

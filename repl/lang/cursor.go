@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"conclave/engine/crashpoint"
+	"conclave/engine/protocol/nodename"
 	"conclave/util/text/kvtext"
 	"conclave/util/text/lazy"
 	"conclave/util/text/phrase"
@@ -27,6 +28,9 @@ type cursor struct {
 	suggested  replacement // the correction that the message of err suggests, if any
 	afterDepth int         // the number of enclosing AFTERs
 	prefix     string      // the session prefix of the statement, or ""
+
+	names         nodename.Table // of the nodes
+	hasChosenName bool           // the statement has one of those names
 
 	isCompleting bool // the statement ends at the cursor of the line editor
 
@@ -318,6 +322,9 @@ func (c *cursor) fail() {
 	}
 	var wanted []string
 	for _, w := range c.wanted {
+		if w.description == aNode.description && c.names != "" {
+			w.description = "a node (" + phrase.Clip(strings.Join(strings.Fields(string(c.names)), ", ")) + ")"
+		}
 		if w.description != "" && !slices.Contains(wanted, w.description) {
 			wanted = append(wanted, w.description)
 		}

@@ -114,7 +114,7 @@ func (b Begin) write(w *writer) {
 			w.emitIf(b.ReadOnly, kw("READ ONLY"))
 			w.emitIf(!b.ReadOnly, kw("READ WRITE"))
 		case BeginOn:
-			w.emit("ON", b.Node.String())
+			w.emit("ON", b.Node.Name(w.names))
 		case BeginAsOf:
 			w.emit("AS", "OF", b.AsOf.String())
 		case BeginIsolation:
@@ -141,7 +141,7 @@ func (s Partition) read(c *cursor) Stmt {
 		at, last := c.peek(), len(s.Groups)-1
 		node := c.node(aNode)
 		if seen[node] {
-			c.failf(at.pos, "%s is listed twice: a node can be in only one group", node)
+			c.failf(at.pos, "%s is listed twice: a node can be in only one group", node.Name(c.names))
 		}
 		seen[node] = true
 		s.Groups[last] = append(s.Groups[last], node)
@@ -160,7 +160,7 @@ func (s Partition) write(w *writer) {
 	for i, group := range s.Groups {
 		w.emitIf(i > 0, kw("|"))
 		for _, n := range group {
-			w.emit(n.String())
+			w.emit(n.Name(w.names))
 		}
 	}
 }

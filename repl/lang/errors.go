@@ -35,6 +35,11 @@ type Error struct {
 
 	// isStep means that the unknown first word is a step of a schedule, such as r1(A).
 	isStep bool
+	// awaitsNames means that the statement may be valid once the names of the nodes are known, so
+	// ParseFile does not report the error.
+	awaitsNames bool
+	// dependsOnNames means that the parser has rejected Text, and may accept it for other names.
+	dependsOnNames bool
 }
 
 // Error formats e as file:line:column: CODE: message.

@@ -6,28 +6,32 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/sql/parse"
 	"conclave/util/text/kvtext"
 )
 
 // Canonical returns the canonical text of a statement: upper-case keywords, only the options that
 // were given, and quotes only where needed. It parses back to the same statement. An SQL statement
-// keeps that text in its syntax tree.
-func Canonical(s Stmt) string {
+// keeps that text in its syntax tree. Nodes have their default names, which every cluster accepts.
+func Canonical(s Stmt) string { return CanonicalFor(s, "") }
+
+// CanonicalFor is Canonical for a cluster whose nodes have the given names.
+func CanonicalFor(s Stmt, names nodename.Table) string {
 	if tree := TreeOf(s); tree != nil {
 		return tree.Text
 	}
 	scan, isScan := s.(Scan)
-	text := format(s, isScan && startsLockingClause(scan.From, scan.To))
+	text := format(s, names, isScan && startsLockingClause(scan.From, scan.To))
 	// Bare data can make a statement look like SQL, as the key "a," does in LOCK a, SHARED.
 	if parse.Begins(text) {
-		return format(s, true)
+		return format(s, names, true)
 	}
 	return text
 }
 
 // format returns the text of a statement that is not SQL. With quoteAll, all its data is in quotes.
-func format(s Stmt, quoteAll bool) string {
+func format(s Stmt, names nodename.Table, quoteAll bool) string {
 	r := RowOf(s)
 	if r.Word == "" {
 		return ""
@@ -35,7 +39,7 @@ func format(s Stmt, quoteAll bool) string {
 	var b strings.Builder
 	b.Grow(48) // enough for most statements, which then need one allocation
 	b.WriteString(r.Word)
-	w := writer{Builder: &b, competitors: r.competitors, quoteAll: quoteAll}
+	w := writer{Builder: &b, competitors: r.competitors, quoteAll: quoteAll, names: names}
 	if custom, is := syntaxOf(s).(customSyntax); is {
 		custom.write(&w)
 	} else {
@@ -52,9 +56,10 @@ func Keyword(s Stmt) string { return RowOf(s).Word }
 // leaf.
 type writer struct {
 	*strings.Builder
-	competitors []*element // leaves that the parser would also accept at this position
-	quoteAll    bool       // quote all data
-	inWrites    bool       // the statement is in a list of Writes, where & is a keyword
+	competitors []*element     // leaves that the parser would also accept at this position
+	quoteAll    bool           // quote all data
+	inWrites    bool           // the statement is in a list of Writes, where & is a keyword
+	names       nodename.Table // of the nodes
 }
 
 // emit appends words verbatim.
@@ -161,6 +166,12 @@ func writeWord(w *writer, e *element, v reflect.Value) {
 		w.emit(e.word)
 		return
 	}
+	if e.keyword == "NODES" {
+		if st, isCluster := v.Interface().(Cluster); isCluster && st.Names != "" {
+			w.emit(strings.Fields(string(st.Names))...)
+			return
+		}
+	}
 	switch f := v.FieldByIndex(e.field); f.Kind() {
 	case reflect.String:
 		if s := f.String(); e.word != "text" {
@@ -170,7 +181,7 @@ func writeWord(w *writer, e *element, v reflect.Value) {
 		}
 	case reflect.Slice:
 		if sites, is := f.Interface().(Sites); is {
-			sites.write(w)
+			sites.write(w, v.Interface().(Cluster).Names)
 			return
 		}
 		for i := range f.Len() {
@@ -181,9 +192,12 @@ func writeWord(w *writer, e *element, v reflect.Value) {
 		case NilOr:
 			w.nilOr(f)
 		case NodeID:
-			w.emit(f.String())
+			others := ""
 			if e.repeated {
-				w.emit(strings.Fields(v.FieldByName(otherNodes).String())...)
+				others = v.FieldByName(otherNodes).String()
+			}
+			for _, node := range nodeList(f, others) {
+				w.emit(node.Name(w.names))
 			}
 		case fmt.Stringer:
 			w.emit(f.String())

@@ -4,7 +4,7 @@ import (
 	"strings"
 )
 
-// This file parses nodes as people write them: n2, 2, node 2, node2 and node-2, and lists of them.
+// This file parses nodes as people write them: Paris, n2, 2, node 2, node2 and node-2, and lists of them.
 
 // otherNodes is the field that holds the rest of "node ..." in a form. It is a string, so that the
 // statement can be compared with ==.
@@ -55,16 +55,21 @@ func (c *cursor) normalizeNode() bool {
 		toks = toks[1:]
 	}
 	id, isNode := parseNode(toks[0].text)
-	if !isNode || !toks[0].isWord() {
+	number, isChosen := c.names.Lookup(toks[0].text)
+	if (!isNode && !isChosen) || !toks[0].isWord() {
 		return false
 	}
+	if isChosen {
+		id, c.hasChosenName = NodeID(number), true
+	}
 	c.toks = toks
-	c.toks[0].text = id.String()
+	c.toks[0].text = id.Name("")
 	return true
 }
 
 // normalizeFirstNode normalizes the first argument if one of rows can start with a node. A sole
-// word keeps any other meaning: WAL 2 lists two records, and node2 may be a session.
+// word keeps any other meaning: WAL 2 lists two records, and node2 may be a session. Paris
+// cannot be one.
 func (c *cursor) normalizeFirstNode(rows []*Row) {
 	var takesNode, takesList, hasOtherMeaning bool
 	for _, r := range rows {
@@ -72,7 +77,7 @@ func (c *cursor) normalizeFirstNode(rows []*Row) {
 			continue
 		}
 		for _, leaf := range r.syntax.first {
-			if leaf.kind != nil && leaf.kind.description == aNode.description {
+			if leaf.isNode() {
 				takesNode, takesList = true, leaf.repeated
 			} else if len(c.toks) == 2 && leaf.matches(c.peek()) {
 				hasOtherMeaning = true
@@ -82,7 +87,7 @@ func (c *cursor) normalizeFirstNode(rows []*Row) {
 	if takesList && !fold(c.peek().text, "LEADER") { // a key may contain a comma
 		c.dropCommas()
 	}
-	if takesNode && !hasOtherMeaning {
+	if takesNode && (!hasOtherMeaning || isNodeName(c.peek().text, c.names)) {
 		c.normalizeNode()
 	}
 }
@@ -100,9 +105,9 @@ func (c *cursor) nodesAfter(first NodeID, a *arg) string {
 		at := c.peek().pos
 		node := c.node(a)
 		if seen[node] {
-			c.failf(at, "%s is listed twice", node)
+			c.failf(at, "%s is listed twice", node.Name(c.names))
 		}
-		seen[node], names = true, append(names, node.String())
+		seen[node], names = true, append(names, node.Name(""))
 	}
 	c.want(a.description, a.offer)
 	return strings.Join(names, " ")

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang/notation"
 	"conclave/util/text/kvtext"
 	"conclave/util/text/textfile"
@@ -23,7 +24,20 @@ const maxErrors = 1000
 //
 // A script that SAVE wrote is migrated first. A line of it that does not parse is no error here: it
 // becomes an Invalid, which fails when it is run.
-func ParseFile(name string, src []byte) ([]Statement, []*Error) {
+func ParseFile(name string, src []byte) ([]Statement, []*Error) { return ParseFileFor(name, src, "") }
+
+// ParseFileFor is ParseFile for a script that starts on a cluster whose nodes have the given names.
+func ParseFileFor(name string, src []byte, names nodename.Table) ([]Statement, []*Error) {
+	return parseFile(name, src, namesInForce{current: names, initial: names})
+}
+
+// ParseFileForAny is ParseFile for a caller that looks at a script without knowing the names of its cluster's
+// nodes. A statement that may need them is an Invalid, but no error.
+func ParseFileForAny(name string, src []byte) ([]Statement, []*Error) {
+	return parseFile(name, src, namesInForce{areUnknown: true})
+}
+
+func parseFile(name string, src []byte, names namesInForce) ([]Statement, []*Error) {
 	src = textfile.Decode(src)
 	var all []Statement
 	var errs []*Error
@@ -32,7 +46,7 @@ func ParseFile(name string, src []byte) ([]Statement, []*Error) {
 		src = nil
 	}
 	text, more := Migrate(string(src)), 0
-	p := Parser{isFile: true}
+	p := Parser{isFile: true, names: names}
 	for no := 1; text != ""; no++ {
 		var line string
 		line, text, _ = strings.Cut(text, "\n")
@@ -73,8 +87,15 @@ func ParseFile(name string, src []byte) ([]Statement, []*Error) {
 // returned as an Invalid, and its error is also in the error list, so the rest of the line is kept
 // in order.
 func ParseLine(line string, lineNo int) ([]Statement, []*Error) {
+	return ParseLineFor(line, lineNo, "")
+}
+
+// ParseLineFor is ParseLine for a cluster whose nodes have the given names.
+func ParseLineFor(line string, lineNo int, names nodename.Table) ([]Statement, []*Error) {
 	line = strings.TrimSuffix(strings.TrimSuffix(line, "\n"), "\r")
-	return (&Parser{Typed: true}).parseText(nil, line, lineNo)
+	p := &Parser{Typed: true}
+	p.SetNames(names)
+	return p.parseText(nil, line, lineNo)
 }
 
 // Parser parses lines into statements. It reuses its buffers from line to line. The zero value is
@@ -93,6 +114,7 @@ type Parser struct {
 	commentSessions commentSessions
 	correctionDepth int // the number of corrections that the text has had; see reparse
 	bodyEnd         int // see ParserStatus
+	names           namesInForce
 
 	isFile          bool // ParseFile is parsing
 	mayContinue     bool // Line is parsing
@@ -328,7 +350,7 @@ func (p *Parser) add(toks, expected []token) {
 
 // parse parses the tokens of one statement or, if arrow is set, of an expectation.
 func (p *Parser) parse(at Pos, toks []token, arrow bool) {
-	st := Statement{Pos: at, Session: p.session, Arrow: arrow, IsSaved: p.isSaved}
+	st := Statement{Pos: at, Session: p.session, Arrow: arrow, IsSaved: p.isSaved, names: p.names.current}
 	if !arrow {
 		st.canonical = canonicalSource(p.lex.src[p.lex.stmtStart:], toks)
 		st.Node = parseFast(toks)
@@ -338,7 +360,7 @@ func (p *Parser) parse(at Pos, toks []token, arrow bool) {
 		}
 	}
 	c := &p.cursor
-	*c = cursor{toks: toks, first: toks[0], wanted: c.wanted[:0], prefix: p.session}
+	*c = cursor{toks: toks, first: toks[0], wanted: c.wanted[:0], prefix: p.session, names: st.names}
 	if arrow {
 		c.row = RowOf(Expect{})
 		st.Node = Expect{}.read(c)
@@ -347,6 +369,7 @@ func (p *Parser) parse(at Pos, toks []token, arrow bool) {
 	}
 	c.end()
 	if c.err == nil {
+		st.hasChosenName = c.hasChosenName
 		_, isExpect := st.Node.(Expect)
 		st.Spelling.HasLowerCaseOK = isExpect && slices.ContainsFunc(toks, isLowerCaseOK)
 		p.accept(&st, toks)
@@ -366,7 +389,7 @@ func (p *Parser) parse(at Pos, toks []token, arrow bool) {
 	hint := cmp.Or(assignmentHint(toks), fileNameHint(c, toks), unsupportedSQLHint(toks))
 	c.err.Message = cmp.Or(hint, c.err.Message)
 	if hint == "" {
-		correct(toks, c.err)
+		correct(toks, st.names, c.err)
 	}
 	p.respell(toks, c.suggested, c.err)
 	isUnended := toks[len(toks)-1].kind == kEnd && p.correctionDepth == 0
@@ -374,6 +397,13 @@ func (p *Parser) parse(at Pos, toks []token, arrow bool) {
 		c.err.Meant = ""
 	}
 	c.err.InSQL = toks[0].kind == kSQL
+	c.err.dependsOnNames = !c.err.InSQL
+	if p.names.areUnknown && p.isCheckedFirst() && mayBecomeValid(toks) {
+		c.err.awaitsNames, c.err.Session = true, p.session
+		st.Node = Invalid{c.err}
+		p.out = append(p.out, st)
+		return
+	}
 	p.reject(c.err)
 }
 
@@ -422,5 +452,5 @@ func (p *Parser) fail(at Pos, message string) {
 func (p *Parser) reject(e *Error) {
 	e.Session = p.session
 	p.errs = append(p.errs, e)
-	p.out = append(p.out, Statement{Pos: e.Pos, Session: p.session, Node: Invalid{e}})
+	p.out = append(p.out, Statement{Pos: e.Pos, Session: p.session, Node: Invalid{e}, names: p.names.current})
 }

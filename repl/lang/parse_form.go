@@ -206,13 +206,17 @@ func readWord(c *cursor, e *element, v reflect.Value) {
 	case *MsgID:
 		*f = MsgID(c.id(e.kind))
 	case *Num:
-		*f = c.num(e.kind)
+		if st, isCluster := v.Addr().Interface().(*Cluster); isCluster && f == &st.Nodes && c.isAtNodeNames() {
+			c.nodeNames(st)
+		} else {
+			*f = c.num(e.kind)
+		}
 	case *Dur:
 		*f = c.dur()
 	case *NilOr:
 		*f = c.nilOr()
 	case *Sites:
-		*f = c.sites()
+		*f, v.Addr().Interface().(*Cluster).Names = c.sites()
 	case *[]string:
 		for *f = append(*f, e.kind.read(c, e.kind)); e.repeated && c.isWord(); {
 			*f = append(*f, e.kind.read(c, e.kind))

@@ -88,8 +88,8 @@ func Pasted(text, current string) string {
 }
 
 // Alone is like ParseLine for one of a series of typed lines. The only state that it keeps from
-// earlier lines is the set of sessions that a comment can name.
+// earlier lines is the set of sessions that a comment can name, and the names of the nodes.
 func (p *Parser) Alone(line string) ([]Statement, []*Error) {
-	*p = Parser{Typed: true, commentSessions: p.commentSessions}
+	*p = Parser{Typed: true, commentSessions: p.commentSessions, names: p.names}
 	return p.parseText(nil, line, 1)
 }

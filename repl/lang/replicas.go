@@ -48,7 +48,7 @@ type (
 func (s Cluster) limits(l *limits) {
 	switch {
 	case s.Sites != nil && s.HasNodes:
-		l.failf("SITES excludes NODES: there is one node for each site, and n1")
+		l.failf("SITES excludes NODES: there is one node for each site, and %s", s.Names.Name(1))
 	case s.Sites != nil && s.HasRanges:
 		l.failf("SITES excludes RANGES: each site has its own ranges")
 	case s.Sites != nil && s.Split != nil:
@@ -61,6 +61,7 @@ func (s Cluster) limits(l *limits) {
 	}
 	s.Latency.limits(l)
 	s.Sites.limits(l)
+	s.checkNames(l)
 }
 
 // hasRangeClause reports whether st has RANGE in place of a key that it would otherwise require.

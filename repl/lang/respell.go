@@ -131,7 +131,7 @@ func hasArrowOrPipe(source string) bool {
 
 // reparse returns the canonical text of the statements in source, or "" if they do not parse.
 func (p *Parser) reparse(source string) string {
-	other := Parser{postgres: p.postgres, correctionDepth: p.correctionDepth + 1}
+	other := Parser{postgres: p.postgres, names: p.names, correctionDepth: p.correctionDepth + 1}
 	stmts, errs := other.parseText(nil, source, 1)
 	switch {
 	case len(errs) == 0:
@@ -145,7 +145,7 @@ func (p *Parser) reparse(source string) string {
 // cutStatements splits text at its first semicolon if valid statements follow that.
 func (p *Parser) cutStatements(text string) (before, statements string) {
 	before, after, _ := strings.Cut(text, ";")
-	other := Parser{postgres: p.postgres, correctionDepth: maxCorrectionDepth}
+	other := Parser{postgres: p.postgres, names: p.names, correctionDepth: maxCorrectionDepth}
 	stmts, errs := other.parseText(nil, after, 1)
 	if len(errs) > 0 {
 		return text, ""

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"conclave/engine/protocol"
+	"conclave/engine/protocol/nodename"
 	"conclave/util/text/kvtext"
 )
 
@@ -26,22 +27,43 @@ var anItem = &arg{description: "a key or key=value, as in SITES A=100 | B=50"}
 // clusterOptions are the keywords that end a list of sites.
 var clusterOptions = []string{"NODES", "REPLICAS", "RANGES", "SEED", "LATENCY", "SITES", "SPLIT"}
 
-// sites consumes groups of items that are separated by |.
-func (c *cursor) sites() Sites {
+// sites consumes groups of items that are separated by |. A label before a group names its node, and a first
+// label without items names the coordinator.
+func (c *cursor) sites() (Sites, nodename.Table) {
+	names := []string{""}
+	if isLabel(c.peek()) && c.toks[1].kind == kPipe {
+		names = c.label(nil)
+		c.take()
+	}
+	names = c.label(names)
 	sites := Sites{{c.item()}}
 	for {
 		switch last := len(sites) - 1; {
 		case c.peek().kind == kPipe:
 			c.take()
+			names = c.label(names)
 			sites = append(sites, []Item{c.item()})
 		case c.peek().kind == kEqual:
 			c.failf(c.peek().pos, "write an item without white space around the =, as in A=100")
 		case c.isItem():
 			sites[last] = append(sites[last], c.item())
 		default:
-			return sites
+			return sites, nodename.New(names...)
 		}
 	}
+}
+
+func isLabel(t *token) bool {
+	return t.kind == kWord && strings.HasSuffix(t.text, ":") && !strings.Contains(t.text, "=")
+}
+
+// label consumes the label of a node if there is one. It appends the label, or else "", to the earlier names.
+func (c *cursor) label(names []string) []string {
+	if !isLabel(c.peek()) {
+		return append(names, "")
+	}
+	t := c.take()
+	return c.addName(names, strings.TrimSuffix(t.text, ":"), t.pos)
 }
 
 func (c *cursor) isItem() bool {
@@ -69,22 +91,29 @@ func (c *cursor) item() (item Item) {
 		c.failf(t.pos, "put white space between the items of %s and around a |, or quote the data",
 			clip(t.text))
 	case !item.HasValue && strings.HasSuffix(text, ":"):
-		c.failf(t.pos, "sites are called n2, n3 and so on: omit %s, or quote it if it is a key", clip(t.text))
+		c.failf(t.pos, "put | before the label %s, or quote it if it is a key", clip(t.text))
 	case item.Key == "" || item.HasValue && item.Value == "":
 		c.failf(t.pos, "expected %s, found %s", anItem.description, clip(t.text))
 	}
 	return item
 }
 
-func (s Sites) write(w *writer) {
+func (s Sites) write(w *writer, names nodename.Table) {
 	quote := func(data string) string {
 		if strings.ContainsAny(data, "=|,") || strings.HasSuffix(data, ":") {
 			return kvtext.Quoted(data)
 		}
 		return quoteInStatement(data, clusterOptions...)
 	}
+	const coordinator, firstSite = 1, 2
+	if name := names.Chosen(coordinator); name != "" {
+		w.emit(name+":", "|")
+	}
 	for i, site := range s {
 		w.emitIf(i > 0, kw("|"))
+		if name := names.Chosen(firstSite + i); name != "" {
+			w.emit(name + ":")
+		}
 		for _, item := range site {
 			if item.HasValue {
 				w.emit(quote(item.Key) + "=" + quote(item.Value))

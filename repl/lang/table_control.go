@@ -247,7 +247,8 @@ var clusterRows = []Row{
 			"come last and lists the range boundaries, one fewer than there are nodes; by default the " +
 			"alphabet is divided evenly. REPLICAS makes each range a Raft group of that size: an odd " +
 			"number, at most the number of nodes. RANGES 1 puts all keys in one range, " +
-			"and excludes SPLIT. SITES A=100 | B=50 sets up a textbook's example: see HELP SITES.",
+			"and excludes SPLIT. NODES order store delivery gives the nodes names: see HELP NAMES. " +
+			"SITES A=100 | B=50 sets up a textbook's example: see HELP SITES.",
 		Example: "CLUSTER NODES 4 SEED 7; NODES => ROWS 4"},
 	{Form: "RESET", Stmt: Reset{}, Does: trait.ReplacesCluster | trait.Configures,
 		Text:    "Creates a fresh cluster with the current options.",

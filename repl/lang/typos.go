@@ -34,6 +34,7 @@ func (p *Parser) accept(st *Statement, toks []token) {
 	}
 	st.BareName = p.bareName(st.Node, toks)
 	p.out = append(p.out, *st)
+	p.names.follow(p.out)
 }
 
 func isUncommitted(t token) bool { return strings.Contains(upper(t.text), "UNCOMMITTED") }

@@ -90,7 +90,7 @@ func matchesWord(want lang.ExpectWord, r *Result) bool {
 // A single pair also matches a value that contains =.
 func matchesPairs(want lang.ExpectPairs, r *Result) bool {
 	if r.Rows != nil { // column=value: one row must match all pairs
-		_, matched := r.Rows.bestMatch(want)
+		_, matched := r.Rows.bestMatch(r.withNodesRespelled(want))
 		return matched == len(want)
 	}
 	if len(want) == 1 && r.HasValue && !r.Value.Null {
@@ -104,7 +104,7 @@ func (r *Result) Mismatch(st lang.Expect) string {
 	want := strings.TrimPrefix(lang.Canonical(st), "EXPECT ")
 	got := describeResult(r)
 	if pairs, is := st.Alternatives[0].(lang.ExpectPairs); is && r.Rows != nil {
-		got = r.Rows.describeMismatch(pairs)
+		got = r.Rows.describeMismatch(r.withNodesRespelled(pairs))
 	}
 	message := fmt.Sprintf("expected %s, but %s %s", want, cmp.Or(r.Statement, "the previous line"), got)
 	value := singleValue(r)

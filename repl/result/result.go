@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/protocol/repair"
 	"conclave/engine/view"
 	"conclave/explain/txnname"
@@ -70,6 +71,7 @@ type Result struct {
 	// The remaining fields are not part of --json.
 
 	Stmt    lang.Stmt         // the parsed statement; lang.Invalid for SYNTAX
+	Names   nodename.Table    // of the nodes, which Stmt has as numbers
 	By      By                // set if AFTER or a service ran it; EXPECT then ignores it
 	Begun   *Begun            // BEGIN
 	HasAuto bool              // an autocommit statement succeeded

@@ -93,6 +93,6 @@ func (r *runner) runNext() bool {
 }
 
 func (r *runner) addRow(step play.Step, answer string) {
-	text := step.Session() + ": " + lang.Canonical(lang.StatementOfStep(step))
+	text := step.Session() + ": " + lang.CanonicalFor(lang.StatementOfStep(step), "")
 	r.rows = append(r.rows, []string{step.String(), text, answer})
 }

@@ -23,7 +23,7 @@ func InputFiles(scripts ...string) (files []string) {
 		}
 		isRead[script] = true
 		src, _ := session.ReadScript(script) // the run reports the errors
-		stmts, _ := lang.ParseFile(script, src)
+		stmts, _ := lang.ParseFileForAny(script, src)
 		for _, st := range stmts {
 			switch node := st.Node.(type) {
 			case lang.Import:

@@ -29,7 +29,7 @@ func handleAfter(s *Sessions, call *callState, st lang.After) *Error {
 	c, notes := s.clients.resolve(cmp.Or(st.Session, call.client.Name))
 	call.Note(notes...)
 	due := time.Duration(s.store.Now()) + st.Delay.D
-	s.timers.Add(due, c.Name, st.Then, call.Place)
+	s.timers.Add(due, c.Name, st.Then, s.names(), call.Place)
 	s.setAlarm() // so that the cluster calls runTimer when it is due
 	call.Tell(fmt.Sprintf("%s will run it at %s", phrase.Session(c.Name), due))
 	return nil

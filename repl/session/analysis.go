@@ -41,7 +41,7 @@ func (an analyzer) explore(call *stmt.Call, st lang.Explore) *Error {
 	if err != nil {
 		return err
 	}
-	stmts, _ := lang.ParseFile(name, src) // the model checker reports the syntax errors
+	stmts, _ := lang.ParseFileFor(name, src, an.config.Names) // the model checker reports the syntax errors
 	if err := refuseEnlist("EXPLORE", name, stmts); err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func (an analyzer) compare(call *stmt.Call, st lang.Compare) *Error {
 		return err
 	}
 	path := stmt.Path(call.Place, st.File)
-	stmts, syntaxErrs := lang.ParseFile(path, src)
+	stmts, syntaxErrs := lang.ParseFileFor(path, src, an.config.Names)
 	if len(syntaxErrs) > 0 {
 		return parseError(syntaxErrs)
 	}

@@ -104,13 +104,14 @@ func (an analyzer) unusedCluster(own *scriptSettings) []string {
 // layoutChange returns the CLUSTER that turns the nodes and ranges of from into those of to.
 func layoutChange(from, to settings.Topology) (st lang.Cluster) {
 	if to.Sites != nil {
-		if lang.Canonical(lang.Cluster{Sites: to.Sites}) != lang.Canonical(lang.Cluster{Sites: from.Sites}) {
-			st.Sites = to.Sites
+		hasOtherSites := lang.Canonical(lang.Cluster{Sites: to.Sites}) != lang.Canonical(lang.Cluster{Sites: from.Sites})
+		if hasOtherSites || to.Names != from.Names {
+			st.Sites, st.Names = to.Sites, to.Names
 		}
 		return st
 	}
-	if to.Nodes != from.Nodes || from.Sites != nil {
-		st.HasNodes, st.Nodes = true, lang.N(int64(to.Nodes))
+	if to.Nodes != from.Nodes || from.Sites != nil || to.Names != from.Names {
+		st.HasNodes, st.Nodes, st.Names = true, lang.N(int64(to.Nodes)), to.Names
 	}
 	if to.OneRange {
 		st.HasRanges, st.Ranges = true, lang.N(1)
@@ -167,7 +168,7 @@ func (own *scriptSettings) addFile(path string, depth int) {
 	if err != nil {
 		return
 	}
-	if stmts, syntaxErrs := lang.ParseFile(path, src); len(syntaxErrs) == 0 {
+	if stmts, syntaxErrs := lang.ParseFileForAny(path, src); len(syntaxErrs) == 0 {
 		own.add(Script{path, stmts}, depth)
 	}
 }

@@ -109,7 +109,7 @@ func (s *Sessions) newBackgroundCall(c *client, st lang.Stmt, at Place, by resul
 	call.Place = at
 	call.Result = Result{
 		File: at.File, Line: at.Line, Session: c.Name, Txn: c.TxnName(),
-		Statement: lang.Canonical(st), Stmt: st, Status: OK, Time: -1, By: by,
+		Statement: s.canonical(st), Stmt: st, Names: s.names(), Status: OK, Time: -1, By: by,
 	}
 	return call
 }

@@ -41,6 +41,9 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	if s.quit || s.script.halted {
 		return
 	}
+	if !s.replaying {
+		st.Bind(s.names())
+	}
 	if s.external != nil {
 		var done func()
 		emit, done = s.external.recording.begin(s, st, emit)
@@ -127,6 +130,9 @@ func (s *Sessions) complete(call *callState, st lang.Stmt, err *Error, isNewSess
 	player{s, emit}.continueAfter(st, results)
 }
 
+// canonical returns the text of a statement, with the names of the nodes.
+func (s *Sessions) canonical(st lang.Stmt) string { return lang.CanonicalFor(st, s.names()) }
+
 // initResult fills in what is known of a call's result before its statement runs.
 func (call *callState) initResult(s *Sessions, st *lang.Statement, notes []string) {
 	r := &call.Result
@@ -135,6 +141,7 @@ func (call *callState) initResult(s *Sessions, st *lang.Statement, notes []strin
 	r.Txn = call.client.TxnName()
 	r.Statement = st.Canonical()
 	r.Stmt = st.Node
+	r.Names = s.names()
 	r.Status = OK
 	r.Time = stmt.AtEnd
 	r.Real = s.external != nil
@@ -228,7 +235,7 @@ func (s *Sessions) Drain(emit func(*Result)) {
 func (s *Sessions) perform(call *callState, st lang.Stmt) *Error {
 	call.after = call.before
 	if forNode, is := lang.ResolveNode(st, s.clients.has); is {
-		st, call.Result.Stmt, call.Result.Statement = forNode, forNode, lang.Canonical(forNode)
+		st, call.Result.Stmt, call.Result.Statement = forNode, forNode, s.canonical(forNode)
 	}
 	if err := call.checkAllowed(s); err != nil {
 		return err

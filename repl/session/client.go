@@ -1,7 +1,6 @@
 package session
 
 import (
-	"cmp"
 	"slices"
 
 	"conclave/engine"
@@ -135,13 +134,13 @@ func (c *client) endTxn(committed bool) {
 // clearTxn forgets a transaction that is not known to have committed.
 func (c *client) clearTxn() { c.endTxn(false) }
 
-// firstNode is the default home node.
-const firstNode = "n1"
-
 // coordinatorFor returns the node that coordinates a session's next transaction. That is its home
 // node (USE ... ON) or, with a note, the next live one if the home node is down.
 func (s *Sessions) coordinatorFor(c *stmt.Client) (node, note string, err *Error) {
-	home := cmp.Or(c.Home, firstNode)
+	home := c.Home
+	if home == "" {
+		home = s.names().Name(1)
+	}
 	if s.startCounters.HasRetiredNode {
 		home, note = activeHome(s.cluster, home)
 	}
@@ -203,7 +202,7 @@ func handleUse(s *Sessions, call *callState, st lang.Use) *Error {
 	home := ""
 	if st.HasNode {
 		var err *Error
-		if home, err = stmt.NodeName(s.store, st.Node); err != nil {
+		if home, err = stmt.NodeName(s.store, s.names(), st.Node); err != nil {
 			return err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/tooling"
 	"conclave/repl/lang"
 	"conclave/repl/lang/warning"
@@ -21,12 +22,20 @@ type origin struct {
 	entryID uint64 // of the statement that created it; 0 if the journal starts with it
 }
 
+// names returns the names of the nodes.
+func (s *Sessions) names() nodename.Table { return s.origin.Topology.Names }
+
+// Names returns the names of the nodes of the current cluster, with which to parse the next statement.
+func (t Tooling) Names() nodename.Table { return t.sessions.names() }
+
 // startCluster replaces the cluster by a new one with the current settings.
 func (s *Sessions) startCluster(topology settings.Topology) error {
 	create := engine.New
 	switch {
 	case topology.Sites != nil && s.dir != nil:
 		return sitesInDirError()
+	case topology.Names != "" && s.dir != nil:
+		return namesInDirError()
 	case topology.Sites != nil:
 		create = func(o engine.Options) (*engine.Cluster, error) { return newSites(o, topology.Sites) }
 	case s.dir != nil:
@@ -51,7 +60,7 @@ func (s *Sessions) engineOptions(topology settings.Topology) engine.Options {
 		Replicas: topology.Replicas,
 		Settings: s.settings.Engine(), KeepVersions: !s.settings.GC, KeepOutcomes: true,
 		Trace: s.settings.Trace, History: s.settings.History != settings.KeepNone,
-		OneRange: topology.OneRange,
+		OneRange: topology.OneRange, Names: topology.Names,
 	}
 }
 
@@ -90,7 +99,7 @@ func handleCluster(s *Sessions, call *callState, st lang.Cluster) *Error {
 	if err != nil {
 		s.settings = before
 	} else if topology.Sites != nil {
-		call.Tell(describeSites(topology.Sites))
+		call.Tell(describeSites(topology.Sites, topology.Names))
 	}
 	return err
 }

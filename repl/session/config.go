@@ -6,6 +6,7 @@ import (
 	"io/fs"
 
 	"conclave/engine/errcode"
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
@@ -39,6 +40,8 @@ type Config struct {
 	Replicas int // default number of replicas per range; 0 means 1
 	// Sites, if not nil, is the default for CLUSTER SITES. It excludes Dir.
 	Sites lang.Sites
+	// Names has the names of the nodes of that default cluster. It excludes Dir.
+	Names nodename.Table
 
 	// Dir, if not "", is the folder that keeps the cluster; see engine.Options. Nodes, Splits and
 	// Replicas then default to the folder's. Sessions.End closes it.
@@ -90,7 +93,7 @@ type Config struct {
 func (c *Config) defaultTopology() settings.Topology {
 	return settings.Topology{
 		Nodes: cmp.Or(c.Nodes, 3), Seed: cmp.Or(c.Seed, 1), Splits: c.Splits, Replicas: c.Replicas,
-		Sites: c.Sites,
+		Sites: c.Sites, Names: c.Names,
 	}
 }
 

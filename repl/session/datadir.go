@@ -109,6 +109,9 @@ func (s *Sessions) openDir() error {
 	if config.Sites != nil {
 		return sitesInDirError()
 	}
+	if config.Names != "" {
+		return namesInDirError()
+	}
 	topology := config.defaultTopology()
 	o := s.engineOptions(topology)
 	o.Dir, o.Nodes = AtHome(config.Dir), config.Nodes
@@ -194,7 +197,7 @@ func (s *Sessions) interceptOnDir(call *callState, parsed lang.Stmt) (done bool,
 	case lang.Source:
 		d.hasBegun = false
 	case lang.Cluster:
-		if isOpening && st.Sites == nil && s.hasShape(st) && s.mayHoldData() {
+		if isOpening && st.Sites == nil && st.Names == "" && s.hasShape(st) && s.mayHoldData() {
 			return true, s.keepCluster(call, st)
 		}
 	case lang.Save:

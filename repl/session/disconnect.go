@@ -31,7 +31,7 @@ func handleKillClient(s *Sessions, call *callState, st lang.KillClient) *Error {
 	c := s.clients.find(st.Session)
 	if c == nil {
 		return errs.New(errcode.NoSuchNode, "there is no node or session %s.", st.Session).
-			Advise("Nodes: %s. Sessions: %s.", stmt.NodeList(s.store.NodeNames()), s.clients.describe())
+			Advise("Nodes: %s. Sessions: %s.", stmt.NodeList(s.store.NodeNames(), s.names()), s.clients.describe())
 	}
 	switch isService, err := s.jobs.KillService(c.Name); {
 	case err != nil:

@@ -116,6 +116,9 @@ func (ext *externalStore) intercept(
 		if st.Sites != nil {
 			return true, errs.New(CodeUnsupported, "SITES needs simulated nodes, which %s lacks.", ext.Name())
 		}
+		if st.Names != "" {
+			return true, errs.New(CodeUnsupported, "only simulated nodes can be named, and %s has none.", ext.Name())
+		}
 		if isFirst {
 			call.Result.Text = "CLUSTER is ignored: " + ext.Name() + " keeps its nodes and its data."
 			return true, nil

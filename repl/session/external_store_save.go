@@ -80,7 +80,7 @@ func (rec *recording) record(s *Sessions, e journal.Entry, results []Result) {
 	default:
 		equivalent = w.equivalent(&e)
 	}
-	if len(equivalent) == 1 && lang.Canonical(equivalent[0].Node) == lang.StandIn {
+	if len(equivalent) == 1 && equivalent[0].Canonical() == lang.StandIn {
 		st := equivalent[0]
 		w.write(st, []Result{{Stmt: st.Node, Status: Failed, Error: &Error{Code: errcode.Syntax}}})
 		w.writeResumed(results, false)

@@ -37,7 +37,7 @@ func (s *Sessions) Watch(w Watcher) { s.watcher = w }
 // Watcher returns. It fails if the statement cannot run during a LOAD.
 func Meanwhile(st lang.Statement) (lang.After, error) {
 	after := lang.After{Session: st.Session, Then: st.Node}
-	if _, syntaxErrs := lang.ParseLine(lang.Canonical(after), 1); len(syntaxErrs) > 0 ||
+	if _, syntaxErrs := lang.ParseLine(lang.CanonicalFor(after, ""), 1); len(syntaxErrs) > 0 ||
 		journal.IsExternal(st.Node) {
 		return after, errors.New(lang.Keyword(st.Node) + " cannot run during a LOAD")
 	}

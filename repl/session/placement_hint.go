@@ -129,7 +129,7 @@ func armedFaults(cluster *engine.Cluster) (faults keyspread.Faults) {
 // placementAdvice returns the advice for the script so far, if it needs one.
 func (s *Sessions) placementAdvice() (_ keyspread.Advice, exists bool) {
 	isUsersScript := !s.script.saved.hasBegun && !s.script.changed && s.config.practice == nil
-	hasFixedPlacement := s.config.Splits != nil || s.config.Sites != nil || s.dir != nil
+	hasFixedPlacement := s.config.Splits != nil || s.config.Sites != nil || s.config.Names != "" || s.dir != nil
 	if !s.script.spread.IsTracking() || !isUsersScript || hasFixedPlacement {
 		return keyspread.Advice{}, false
 	}

@@ -50,7 +50,7 @@ func checkBareName(s *Sessions, st lang.Statement, at Place) (_ lang.Statement, 
 		isLiteral = s.clients.has(word)
 	case lang.CommitPrepared, lang.RollbackPrepared:
 		readAs = "a chosen name"
-		keyword, _, _ := strings.Cut(lang.Canonical(inner), " ")
+		keyword := lang.Keyword(inner)
 		id, _ := phrase.ParseTxn(strings.ToUpper(word))
 		howToDecide, decision := decisionAdvice(s, id, keyword)
 		advice = cmp.Or(howToDecide, advice)
@@ -100,14 +100,13 @@ func describeName(s *Sessions, word string) (kind, advice string) {
 		return "", ""
 	}
 	name := strings.ToLower(word)
+	if node, exists := findNode(s, name); exists {
+		return kindNode, "RANGES shows its ranges, and WAL " + node + " its log"
+	}
 	switch name[0] {
 	case 'r':
 		if _, exists := findRange(s.cluster, name); exists {
 			return kindRange, "RANGES shows its keys and its node"
-		}
-	case 'n':
-		if slices.Contains(s.store.NodeNames(), name) {
-			return kindNode, "RANGES shows its ranges, and WAL " + name + " its log"
 		}
 	case 't':
 		id, _ := phrase.ParseTxn(strings.ToUpper(word))
@@ -123,17 +122,23 @@ func describeName(s *Sessions, word string) (kind, advice string) {
 	return "", ""
 }
 
+// findNode returns the name of the node that word means.
+func findNode(s *Sessions, word string) (name string, exists bool) {
+	name = s.names().Name(s.names().Number(word))
+	return name, slices.Contains(s.store.NodeNames(), name)
+}
+
 // nodeSessionWarning returns a warning if st begins a transaction in a session that is named after a node,
 // and does not run on that node.
 func nodeSessionWarning(s *Sessions, c *client, st lang.Stmt) warning.Warning {
 	if !strings.EqualFold(c.Name[:1], "n") || s.cluster == nil {
 		return warning.Warning{}
 	}
-	node := strings.Replace(strings.ToLower(c.Name), "node", "n", 1)
+	node, exists := findNode(s, strings.Replace(strings.ToLower(c.Name), "node", "n", 1))
 	begin, _ := st.(lang.Begin)
 	isPlaced := c.Home != "" || begin.HasNode
 	begins := lang.RowOf(st).Does.Has(trait.Begins | trait.Transactional)
-	if isPlaced || !begins || !slices.Contains(s.store.NodeNames(), node) {
+	if isPlaced || !begins || !exists {
 		return warning.Warning{}
 	}
 	return warning.SessionIsNotNode(c.Name, node)

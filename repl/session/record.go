@@ -57,7 +57,7 @@ func (s *Sessions) record(e *journal.Entry, text string, c *client) (entry int, 
 	}
 	s.lastEntryID++
 	e.ID, e.Named, e.Sourced = s.lastEntryID, e.Statement.Session != "", s.script.depth > 0
-	e.Statement.Session = c.Name
+	e.Statement.Session, e.Names = c.Name, s.names()
 	s.journal.Append(e, text)
 	return s.journal.Len() - 1, e.ID
 }
@@ -87,7 +87,7 @@ func (s *Sessions) recordResult(r *Result, entry int) int {
 		s.lastEntryID++
 		end := s.journal.Entry(entry)
 		end.ID = s.lastEntryID
-		s.journal.Append(&end, lang.Canonical(end.Statement.Node))
+		s.journal.Append(&end, lang.CanonicalFor(end.Statement.Node, end.Names))
 		entry = s.journal.Len() - 1
 	}
 	s.journal.Extra(entry).Result = r

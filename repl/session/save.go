@@ -10,6 +10,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/errcode"
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
@@ -64,13 +65,13 @@ func (s *Sessions) savedScript() (*scriptWriter, *Error) {
 	if err := s.journal.CheckKept(s.settings.Journal, "the run cannot be saved"); err != nil {
 		return nil, err
 	}
-	w := &scriptWriter{source: s}
+	w := &scriptWriter{names: s.names(), source: s}
 	err := w.writeScript()
 	// Expanding an IMPORT into other statements can change the run. If it has, write the script
 	// again with the imported data inline.
 	mustMatch := err == nil && w.hasExpanded && !w.wasInterrupted
 	if mustMatch && progressOf(w.scratch.cluster) != progressOf(s.cluster) {
-		w = &scriptWriter{source: s, prefersData: true}
+		w = &scriptWriter{names: s.names(), source: s, prefersData: true}
 		err = w.writeScript()
 	}
 	return w, err
@@ -92,6 +93,7 @@ const disarmComment = "# Disarm the crash points that never fired:"
 
 // scriptWriter builds the script of a run.
 type scriptWriter struct {
+	names      nodename.Table // of the nodes
 	source     *Sessions      // the run being saved
 	scratch    *Sessions      // runs the script to obtain its results
 	running    lang.Statement // the statement that scratch is running, if any
@@ -197,6 +199,7 @@ func (w *scriptWriter) preamble() []lang.Statement {
 	if topology.Sites != nil {
 		st = lang.Cluster{Sites: topology.Sites}
 	}
+	st.Names = topology.Names
 	if topology.Replicas > 1 {
 		st.HasReplicas, st.Replicas = true, lang.N(int64(topology.Replicas))
 	}
@@ -282,7 +285,7 @@ func (w *scriptWriter) interruptedEquivalent(e *journal.Entry) []lang.Statement 
 			": later results in it, such as SERIAL values and timestamps, can differ from those you saw")
 	}
 	w.wasInterrupted = true
-	w.line("# " + lang.Canonical(st.Node) + ", which was interrupted:")
+	w.line("# " + lang.CanonicalFor(st.Node, w.names) + ", which was interrupted:")
 	elapsed := lang.D(e.Elapsed.Time)
 	switch st.Node.(type) {
 	case lang.Run:
@@ -349,7 +352,7 @@ func isOnlyBusy(results []Result) bool {
 func (w *scriptWriter) write(st lang.Statement, results []Result) {
 	results = slices.DeleteFunc(results, func(r Result) bool { return isBackground(&r) })
 	st = w.detachData(st)
-	text := lang.Canonical(st.Node)
+	text := lang.CanonicalFor(st.Node, w.names)
 	if st.Session != "" {
 		text = st.Session + ": " + text
 	}

@@ -12,7 +12,7 @@ import (
 // panicked. Comments follow with the stack, and with the journal, of which SAVE omits some entries.
 func (t Tooling) CrashScript(stack string) (script string, imports map[string]string) {
 	s := t.sessions
-	w := &scriptWriter{source: s, prefersData: true}
+	w := &scriptWriter{names: s.names(), source: s, prefersData: true}
 	if s.journal.Dropped {
 		w.comment("The earlier statements are missing, because the journal was off or full.")
 	} else {

@@ -46,7 +46,7 @@ func (w *scriptWriter) importEquivalent(e *journal.Entry, st lang.Statement) []l
 			return []lang.Statement{st}
 		}
 	}
-	w.line("# " + lang.Canonical(e.Statement.Node))
+	w.line("# " + e.Statement.Canonical())
 	w.hasExpanded = true
 	return list
 }
@@ -66,7 +66,7 @@ func withOptions(st lang.Import, got *journal.Import) lang.Import {
 // fitsOnLine reports whether st, with its prefix and expectation, is short enough to be parsed.
 func fitsOnLine(st lang.Statement) bool {
 	const longestExpectation = 64
-	return len(st.Session)+len(lang.Canonical(st.Node))+longestExpectation <= lang.MaxLine
+	return len(st.Session)+len(st.Canonical())+longestExpectation <= lang.MaxLine
 }
 
 // expandImport returns the data statements that write what an IMPORT wrote.

@@ -267,6 +267,9 @@ func handleExpect(s *Sessions, call *callState, st lang.Expect) *Error {
 	if call.HasLowerCaseOK && !isStored && result.ReadsOneValue(last) {
 		return errs.New(errcode.Expectation, "%s", result.AmbiguousOK)
 	}
+	if problem := last.CheckNodes(st); problem != "" {
+		return errs.New(errcode.Expectation, "%s", problem)
+	}
 	for _, a := range st.Alternatives {
 		fit := last.Fits(a)
 		switch a.(type) {

@@ -30,7 +30,7 @@ func (s *Sessions) crashRemedyFor(r *Result) *crashRemedy {
 	}
 	var recovered []string
 	for _, id := range st.Nodes() {
-		recovered = append(recovered, id.String())
+		recovered = append(recovered, id.Name(s.names()))
 	}
 	missed, exists := s.admin.MissedCrashOf(recovered)
 	if !exists {

@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/errcode"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/tooling"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
@@ -14,7 +15,7 @@ import (
 // newSites starts the cluster of CLUSTER SITES. It has spare nodes if there are more replicas than
 // sites, so that no replica is on n1.
 func newSites(o engine.Options, sites lang.Sites) (*engine.Cluster, error) {
-	if why := lang.CheckLimits(lang.Cluster{Sites: sites}); why != "" { // they may be from a Config
+	if why := lang.CheckLimits(lang.Cluster{Sites: sites, Names: o.Names}); why != "" { // they may be from a Config
 		return nil, errs.New(errcode.Limit, "%s.", why)
 	}
 	var items []tooling.SiteItem
@@ -35,15 +36,21 @@ func sitesInDirError() *Error {
 		Advise("It works without --data.")
 }
 
+// namesInDirError refuses named nodes with a data folder, which does not record their names.
+func namesInDirError() *Error {
+	return errs.New(CodeUnsupported, "a data folder cannot keep the names of nodes.").
+		Advise("Write the number of nodes, or leave out --data.")
+}
+
 // describeSites returns text such as "n1 coordinates; n2 has A; n3 has B and C".
-func describeSites(sites lang.Sites) string {
-	parts := []string{"n1 coordinates"}
+func describeSites(sites lang.Sites, names nodename.Table) string {
+	parts := []string{names.Name(1) + " coordinates"}
 	for i, site := range sites {
 		var keys []string
 		for _, item := range site {
 			keys = append(keys, lang.Quote(item.Key))
 		}
-		parts = append(parts, lang.NodeID(i+2).String()+" has "+phrase.And(keys))
+		parts = append(parts, names.Name(i+2)+" has "+phrase.And(keys))
 	}
 	return strings.Join(parts, "; ")
 }

@@ -105,7 +105,7 @@ func handleSource(s *Sessions, call *callState, st lang.Source) *Error {
 	if p := s.practiceAt(-1); p != nil { // a saved file continues the exercise
 		src = p.WithoutSetup(src)
 	}
-	statements, syntaxErrs := lang.ParseFile(path, src)
+	statements, syntaxErrs := lang.ParseFileFor(path, src, s.names())
 	if len(syntaxErrs) > 0 {
 		return parseError(syntaxErrs)
 	}

@@ -120,10 +120,10 @@ func (s *Sessions) Control(st lang.Stmt, emit func(*Result)) {
 // steer is the part of Control that a replay repeats.
 func (s *Sessions) steer(st lang.Stmt, emit func(*Result)) {
 	call := &callState{client: &client{}, emit: emit, before: s.counters(), generation: s.generation}
-	call.Result = Result{Stmt: st, Status: OK}
+	call.Result = Result{Stmt: st, Names: s.names(), Status: OK}
 	call.IsSteered = true
 	e := journal.Entry{Statement: lang.Statement{Node: st}, At: Place{File: "-"}, Steered: true}
-	call.entry, _ = s.record(&e, lang.Canonical(st), call.client)
+	call.entry, _ = s.record(&e, s.canonical(st), call.client)
 	s.runningEntry, s.startCounters, s.interrupted = call.entry, call.before, false
 	s.interrupt.polls = 0
 	_ = s.perform(call, st) // AUTO, STEP and RUN cannot fail
@@ -142,7 +142,7 @@ func (s *Sessions) steer(st lang.Stmt, emit func(*Result)) {
 func (s *Sessions) Look(st lang.Stmt) Result {
 	call := &callState{client: &client{Client: stmt.Client{Name: "-"}}, entry: -1,
 		before: s.counters(), generation: s.generation}
-	call.Result = Result{File: "-", Statement: lang.Canonical(st), Stmt: st, Status: OK, Time: -1}
+	call.Result = Result{File: "-", Statement: s.canonical(st), Stmt: st, Names: s.names(), Status: OK, Time: -1}
 	call.finish(s, s.perform(call, st))
 	return call.Result
 }
@@ -150,6 +150,7 @@ func (s *Sessions) Look(st lang.Stmt) Result {
 // Done journals a statement whose events have already been run through Control, such as a RUN up to
 // the next breakpoint, and emits an OK result for it.
 func (s *Sessions) Done(st lang.Statement, at Place, emit func(*Result)) {
+	st.Bind(s.names())
 	c, _ := s.clients.resolve(st.Session)
 	if !s.closeErrors(c) {
 		return
@@ -159,7 +160,7 @@ func (s *Sessions) Done(st lang.Statement, at Place, emit func(*Result)) {
 	}
 	r := Result{
 		File: at.File, Line: at.Line, Session: c.Name, Txn: c.TxnName(), Statement: st.Canonical(),
-		Status: OK, Stmt: st.Node, Time: time.Duration(s.store.Now()),
+		Status: OK, Stmt: st.Node, Names: s.names(), Time: time.Duration(s.store.Now()),
 	}
 	entry, _ := s.record(&journal.Entry{Statement: st, At: at}, r.Statement, c)
 	s.deliver(c, &r, entry, emit)
@@ -179,7 +180,7 @@ func (s *Sessions) Unsteer(m Mark) {
 		moved[i] = -1
 		if e := s.journal.Entry(from + i); !e.Steered {
 			moved[i] = kept.Len()
-			kept.Append(&e, lang.Canonical(e.Statement.Node))
+			kept.Append(&e, lang.CanonicalFor(e.Statement.Node, e.Names))
 		}
 	}
 	s.journal = kept

@@ -129,7 +129,7 @@ func (c *client) endAndChain(s *Sessions, r *Result, committed, chains bool) {
 
 // liveNode returns the name of a node that exists and is up, or an error.
 func liveNode(s *Sessions, id lang.NodeID) (string, *Error) {
-	node, err := stmt.NodeName(s.store, id)
+	node, err := stmt.NodeName(s.store, s.names(), id)
 	if err != nil {
 		return "", err
 	}

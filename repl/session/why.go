@@ -40,7 +40,7 @@ func handleWhy(s *Sessions, call *callState, st lang.Why) *Error {
 		return explainSession(s, r, c)
 	}
 	for _, node := range s.cluster.NodeViews() {
-		if strings.EqualFold(node.Node, name) {
+		if strings.EqualFold(node.Node, name) || strings.EqualFold(s.names().Default(node.Node), name) {
 			return explainNode(s, call, node)
 		}
 	}

@@ -61,7 +61,7 @@ func buildParticipants(votes []txn.Vote, w *node.World) []view.Participant {
 	list := make([]view.Participant, len(votes))
 	for i, v := range votes {
 		list[i] = view.Participant{
-			Node: d.NodeOf(v.Range).Name(names), Vote: v.Value.String(), Replica: d.Name(v.Range),
+			Node: d.NodeOf(v.Range).Name(names), Vote: v.Value.String(), Replica: d.Name(v.Range, names),
 			Range: v.Range.String(), ReadOnly: v.ReadOnly,
 		}
 	}

@@ -45,9 +45,6 @@ func stateOf(n *node.Node) string {
 	return n.State.String()
 }
 
-// nameOf returns the name of a node, or "" for 0.
-func nameOf(n base.NodeID) string { return optionalName("", n) }
-
 // optionalName returns the name of a node, or "" for 0.
 func optionalName(names nodename.Table, n base.NodeID) string {
 	if n == 0 {

@@ -9,6 +9,7 @@ import (
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/raft"
 	"conclave/engine/internal/wal"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
 )
@@ -22,7 +23,7 @@ func payloadOf(e *effect.Event) (p view.Payload) {
 	case e.Msg != nil:
 		p = messagePayload(e.Msg)
 	case e.Record != nil:
-		p = recordPayload(e.Record)
+		p = recordPayload(e.Record, e.Names)
 		p.InDoubt = e.Payload.InDoubt
 	default:
 		return factsPayload(e)
@@ -107,18 +108,18 @@ func linkOf(f *base.Facts) view.Link {
 	return view.Link{From: from, To: to}
 }
 
-func recordPayload(rec wal.Record) (p view.Payload) {
+func recordPayload(rec wal.Record, names nodename.Table) (p view.Payload) {
 	p.IsHeuristic = wal.IsHeuristic(rec)
 	switch rec := rec.(type) {
 	case *wal.RaftEntry:
-		p = recordPayload(rec.Record)
+		p = recordPayload(rec.Record, names)
 		p.Term, p.Index = rec.Term, rec.Index
 	case *wal.Snapshot:
 		p.Term, p.Index = rec.Term, rec.Index
 	case *wal.Term:
-		p.Node = nameOf(rec.Vote)
+		p.Node = optionalName(names, rec.Vote)
 	case *wal.Members:
-		p.Node = nameOf(rec.To)
+		p.Node = optionalName(names, rec.To)
 	case *wal.Split:
 		p.Key = rec.At
 	case *wal.AdoptRange:
@@ -134,7 +135,7 @@ func recordPayload(rec wal.Record) (p view.Payload) {
 		p.CommitTS = uint64(rec.CommitTS)
 		p.Ranges = rangesOf(rec.Participants)
 	case *wal.AnchorCommit:
-		p = recordPayload(rec.Commit())
+		p = recordPayload(rec.Commit(), names)
 	case *wal.Prepared:
 		p.Protocol = uint8(rec.Protocol)
 	case *wal.Precommitted:

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/protocol/nodename"
 )
 
 // Descriptor describes one range. Its epoch increases when the range is split.
@@ -200,12 +201,12 @@ func (d *Directory) ByID(id base.RangeID) *Descriptor {
 
 // Name returns the display name of a range: its node, such as n1, if that node has only this range
 // and there is no replication, and otherwise range and node, such as r4@n1.
-func (d *Directory) Name(id base.RangeID) string {
+func (d *Directory) Name(id base.RangeID, names nodename.Table) string {
 	node := d.NodeOf(id)
 	if node != 0 && d.perNode[node] == 1 && d.Replicas <= 1 {
-		return node.String()
+		return node.Name(names)
 	}
-	return id.String() + "@" + node.String()
+	return id.String() + "@" + node.Name(names)
 }
 
 // Split splits the range left at the key at. The left half gets the given epoch, and the right half

@@ -112,8 +112,8 @@ func checkLookups(t *rapid.T, d *Directory, model []Descriptor, key, to string) 
 		if len(on) > 1 {
 			name = fmt.Sprintf("%v@%v", r.ID, r.Node)
 		}
-		if d.NodeOf(r.ID) != r.Node || *d.ByID(r.ID) != r || d.Name(r.ID) != name {
-			t.Fatalf("%v: %v, %+v, %s", r.ID, d.NodeOf(r.ID), d.ByID(r.ID), d.Name(r.ID))
+		if d.NodeOf(r.ID) != r.Node || *d.ByID(r.ID) != r || d.Name(r.ID, "") != name {
+			t.Fatalf("%v: %v, %+v, %s", r.ID, d.NodeOf(r.ID), d.ByID(r.ID), d.Name(r.ID, ""))
 		}
 	}
 	if none := d.NextID(); d.NodeOf(none) != 0 || d.ByID(none) != nil {

@@ -13,7 +13,7 @@ func (s *Scheduler) Node(name string) (*node.Node, error) {
 	if n := s.find(name); n != nil && n.Membership != node.Removed {
 		return n, nil
 	}
-	all := "n1 to " + s.World.Nodes[len(s.World.Nodes)-1].Name()
+	all := s.World.Name(1) + " to " + s.World.Nodes[len(s.World.Nodes)-1].Name()
 	members := s.World.Members()
 	if len(members) < len(s.World.Nodes)-1 || s.World.Shared.Names != "" {
 		all = members[0].Name()

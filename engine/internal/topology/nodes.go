@@ -18,7 +18,8 @@ func AddNode(s *scheduler.Scheduler) (string, error) {
 		return "", node.ClosedError()
 	case len(w.Nodes) > base.MaxNodes:
 		return "", view.Errorf(view.ErrLimit,
-			"n%d is the highest node number, and those of removed nodes are not used again.", base.MaxNodes)
+			"%s is the highest node number, and those of removed nodes are not used again.",
+			base.NodeID(base.MaxNodes).Name(""))
 	}
 	w.BeginInline()
 	defer w.EndInline()

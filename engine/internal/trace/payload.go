@@ -12,6 +12,7 @@ import (
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
 	"conclave/engine/operation"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/view"
 )
 
@@ -120,12 +121,12 @@ func (r *Recorder) AddPlan(h Header, parts []txn.Participant, directory *ranges.
 	r.close(b)
 }
 
-func readPlan(d *codec.Decoder) view.List[view.PlannedParticipant] {
+func readPlan(d *codec.Decoder, names nodename.Table) view.List[view.PlannedParticipant] {
 	var plan []view.PlannedParticipant
 	for d.Remaining() > 0 {
 		p := view.PlannedParticipant{Range: base.RangeID(d.Uint()).String()}
 		if node := base.NodeID(d.Byte()); node != 0 {
-			p.Node = node.String()
+			p.Node = node.Name(names)
 		}
 		p.NumWrites = int(d.Uint())
 		plan = append(plan, p)
@@ -166,7 +167,7 @@ func readPayload(d *codec.Decoder, e *effect.Event) {
 	case isScanReply:
 		readNumPairs(d, e)
 	case e.Point == crashpoint.PrepareSend:
-		e.Payload.Plan = readPlan(d)
+		e.Payload.Plan = readPlan(d, e.Names)
 	case e.Point == crashpoint.EntryCommitted:
 		e.Payload.Group = base.RangeID(d.Uint()).String()
 		e.Payload.Index = d.Uint()

@@ -7,12 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
+	"sync/atomic"
 	"time"
 
 	"conclave/engine"
 	"conclave/engine/protocol/anomaly"
+	"conclave/engine/protocol/nodename"
 	"conclave/explain/verdict"
 	"conclave/internal/server/database"
 	"conclave/repl/lang"
@@ -39,6 +39,8 @@ type language struct {
 	files map[string][]byte
 	// observe is nil without a dashboard. It is here so that it outlasts RESET.
 	observe live.Observer
+	// names has the names of the nodes. Only initialization changes them, but connections parse without a lock.
+	names atomic.Pointer[nodename.Table]
 }
 
 // New returns the language of a server whose clusters have the given configuration.
@@ -46,7 +48,9 @@ func New(config session.Config) database.Language {
 	// As at the prompt, a failed statement does not end the run. EXPLORE and COMPARE are disabled.
 	config.Policy, config.Explore, config.Compare = session.Prompt, nil, nil
 	config.WriteFile = func(string, []byte) error { return errNoFiles }
-	return &language{config: config, files: map[string][]byte{}}
+	l := &language{config: config, files: map[string][]byte{}}
+	l.names.Store(&config.Names)
+	return l
 }
 
 func (*language) IsKeyword(word string) bool { return slices.Contains(lang.Keywords(), word) }
@@ -82,7 +86,7 @@ func (l *language) Start() (database.Console, error) {
 	}
 	c.sessions.Tooling().ReviewSets(c.reviewSet)
 	c.sessions.Tooling().EnableAutomaticGC()
-	c.limitHistoryBytes()
+	c.adoptCluster()
 	return c, nil
 }
 
@@ -122,10 +126,19 @@ func (c *console) Source(file string) (err error) {
 		}
 	})
 	if c.Cluster() != before { // the file has run CLUSTER
-		c.limitHistoryBytes()
+		c.adoptCluster()
 	}
 	return err
 }
+
+// adoptCluster prepares the server for a cluster that has just been created.
+func (c *console) adoptCluster() {
+	names := c.names()
+	c.language.names.Store(&names)
+	c.limitHistoryBytes()
+}
+
+func (c *console) names() nodename.Table { return c.sessions.Tooling().Names() }
 
 func (c *console) Establish() error {
 	c.isEstablished = true
@@ -136,13 +149,10 @@ func (c *console) Establish() error {
 }
 
 func (c *console) Advance(d time.Duration) { c.sessions.Control(lang.Advance{By: lang.D(d)}, c.emit) }
-func (c *console) Kill(node string)        { c.runAsServer(lang.Kill{Node: nodeID(node)}) }
-func (c *console) Recover(node string)     { c.runAsServer(lang.Recover{Node: nodeID(node)}) }
+func (c *console) Kill(node string)        { c.runAsServer(lang.Kill{Node: c.nodeID(node)}) }
+func (c *console) Recover(node string)     { c.runAsServer(lang.Recover{Node: c.nodeID(node)}) }
 
-func nodeID(name string) lang.NodeID {
-	number, _ := strconv.Atoi(strings.TrimPrefix(name, "n")) // the engine has given the name
-	return lang.NodeID(number)
-}
+func (c *console) nodeID(name string) lang.NodeID { return lang.NodeID(c.names().Number(name)) }
 
 // runAsServer runs a statement in the server's own session, and discards its result.
 func (c *console) runAsServer(st lang.Stmt) {

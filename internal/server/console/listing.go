@@ -86,7 +86,7 @@ func listedCode(err *sqlerr.Error) string {
 func (t *terminal) list(r session.Result) {
 	r.Session = t.session.name
 	if r.Statement == "" && r.Stmt != nil {
-		r.Statement = lang.Canonical(r.Stmt)
+		r.Statement = lang.CanonicalFor(r.Stmt, t.session.names())
 	}
 	r.Statement = cmp.Or(r.Statement, t.line)
 	t.session.list(&r)

@@ -59,7 +59,7 @@ func (l *liveCluster) Reset() error {
 // list adds a statement that the server has run for the dashboard to the list of all results.
 func (l *liveCluster) list(r session.Result) {
 	r.Session = serverSession
-	r.Statement = lang.Canonical(r.Stmt)
+	r.Statement = lang.CanonicalFor(r.Stmt, l.console.names())
 	l.console.list(&r)
 }
 
@@ -76,7 +76,7 @@ func (*liveCluster) Permit(st lang.Statement) error {
 		return nil // running it reports the syntax error
 	}
 	_, isReset := st.Node.(lang.Reset)
-	_, err := needsAdmin(st.Node)
+	_, err := needsAdmin(st.Node, st.Names())
 	if schedulesKillOfTerminal(st.Node) {
 		return dashboardError(err)
 	}

@@ -61,10 +61,14 @@ func sessionName(application string) string {
 	return cmp.Or(name[:min(len(name), maxNameLen)], "client")
 }
 
-// register adds a session with the name base, followed by a number if that is taken.
+// register adds a session with the name base, followed by a number if a session or a node has it.
 func (s *connSession) register(base string) string {
 	taken, name := s.sessions.Names(), base
-	for n := 2; slices.Contains(taken, name); n++ {
+	isTaken := func(name string) bool {
+		_, isNode := s.names().Lookup(name)
+		return isNode || slices.Contains(taken, name)
+	}
+	for n := 2; isTaken(name); n++ {
 		name = fmt.Sprintf("%s_%d", base, n)
 	}
 	s.sessions.Tooling().AddSession(name)
@@ -160,7 +164,7 @@ func (s *connSession) Run(command database.Statement, done func(conn.Result, *sq
 			}
 		}
 		s.runAsServer(st.Stmt) // the connection may end before AFTER fires
-		s.List(database.ListedStatement{Text: lang.Canonical(st.Stmt)})
+		s.List(database.ListedStatement{Text: lang.CanonicalFor(st.Stmt, s.names())})
 		done(database.TextResult("ok"), nil)
 		return
 	}

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/internal/server/database"
 	"conclave/internal/server/fault"
 	"conclave/repl"
@@ -46,8 +47,8 @@ func (st statement) TerminalToKill() string {
 	return kill.Session
 }
 
-func (*language) Parse(text string) (database.Statement, *sqlerr.Error) {
-	stmts, errs := lang.ParseLine(strings.NewReplacer("\r", " ", "\n", " ").Replace(text), 1)
+func (l *language) Parse(text string) (database.Statement, *sqlerr.Error) {
+	stmts, errs := lang.ParseLineFor(strings.NewReplacer("\r", " ", "\n", " ").Replace(text), 1, *l.names.Load())
 	switch {
 	case len(errs) > 0:
 		return nil, sqlerr.New(sqlerr.SyntaxError, "%s", strings.TrimSuffix(errs[0].Message, "."))
@@ -57,7 +58,7 @@ func (*language) Parse(text string) (database.Statement, *sqlerr.Error) {
 		return nil, sqlerr.New(sqlerr.SyntaxError, "expected one statement, without a session prefix")
 	}
 	st, _ := resolveNode(stmts[0].Node)
-	needs, err := needsAdmin(st)
+	needs, err := needsAdmin(st, stmts[0].Names())
 	if err != nil && usesTxn(st) && refusalOf(lang.Statement{Node: st}) == "" {
 		err.Advise("For transactions on keys, use conclave connect.")
 	}
@@ -72,7 +73,7 @@ func resolveNode(st lang.Stmt) (_ lang.Stmt, isNode bool) {
 
 // needsAdmin reports whether a statement affects other users. It returns an error if no connection
 // may run the statement.
-func needsAdmin(st lang.Stmt) (bool, *sqlerr.Error) {
+func needsAdmin(st lang.Stmt, names nodename.Table) (bool, *sqlerr.Error) {
 	// The statement table gives the keyword, the group and the traits (Does). Inspects means
 	// read-only. Outside means external effects; Unsaved and Aside mark statements that SAVE and
 	// EXPECT skip.
@@ -84,7 +85,7 @@ func needsAdmin(st lang.Stmt) (bool, *sqlerr.Error) {
 			// By then, the name could be that of another terminal.
 			return true, sqlerr.New(sqlerr.FeatureNotSupported, "AFTER cannot schedule the KILL of a terminal")
 		}
-		_, err := needsAdmin(st.Then)
+		_, err := needsAdmin(st.Then, names)
 		if err == nil && st.Session != "" {
 			err = sqlerr.New(sqlerr.FeatureNotSupported, "AFTER takes no session over a connection")
 		}
@@ -112,7 +113,7 @@ func needsAdmin(st lang.Stmt) (bool, *sqlerr.Error) {
 		return true, nil
 	}
 	return false, sqlerr.New(sqlerr.FeatureNotSupported, "%s is not available over a connection",
-		fault.Abbreviate(lang.Canonical(st), 40))
+		fault.Abbreviate(lang.CanonicalFor(st, names), 40))
 }
 
 func schedulesKillOfTerminal(st lang.Stmt) bool {

@@ -30,7 +30,7 @@ func TestEveryStatementIsServedOrExcluded(t *testing.T) {
 		if _, isAfter := row.Stmt.(lang.After); isAfter || row.Group == lang.GroupSQL {
 			continue
 		}
-		if _, err := needsAdmin(row.Stmt); err != nil && !isExcluded[row.Word] {
+		if _, err := needsAdmin(row.Stmt, ""); err != nil && !isExcluded[row.Word] {
 			t.Errorf("serve refuses %s: allow it in internal/server/console/statement.go, "+
 				"or exclude it in this test and in docs/reference/serve.md", row.Word)
 		}

@@ -137,7 +137,7 @@ func (t *terminal) Handle(request *remote.Request) *sqlerr.Error {
 	case remote.Run:
 		t.runLine(request)
 	case remote.RefusePaste:
-		t.asCurrent(func(s *session.Sessions) { s.Tooling().RefusePaste(parseForTerminal(request)) })
+		t.asCurrent(func(s *session.Sessions) { s.Tooling().RefusePaste(parseForTerminal(request, t.session.names())) })
 	case remote.KeepFailed:
 		t.keepFailed()
 	case remote.End:
@@ -182,7 +182,7 @@ func (t *terminal) whyRenamed() string {
 	}
 	// For a name such as all or n2, KILL would crash nodes.
 	means := "pg_terminate_backend"
-	stmts, _ := lang.ParseLine("KILL "+name, 1)
+	stmts, _ := lang.ParseLineFor("KILL "+name, 1, t.session.names())
 	if st, _ := resolveNode(stmts[0].Node); st == (lang.KillClient{Session: name}) {
 		means = "KILL " + name
 	}
@@ -216,7 +216,7 @@ func (t *terminal) runLine(request *remote.Request) {
 		return
 	}
 	s := t.session
-	skipped := s.sessions.Tooling().TerminalLine(s.name, parseForTerminal(request), t.runFirst)
+	skipped := s.sessions.Tooling().TerminalLine(s.name, parseForTerminal(request, t.session.names()), t.runFirst)
 	t.output.note(skipped)
 }
 

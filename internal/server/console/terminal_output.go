@@ -65,7 +65,7 @@ func (o *terminalOutput) show(t *terminal, r session.Result) {
 	o.fix = prompt.FixAfter(o.fix, &r)
 	help, isHelp := r.Stmt.(lang.HelpOn)
 	if isHelp && help.Word == "" && r.Error == nil {
-		r.Text = overview(t.mayType)
+		r.Text = overview(t.session.names(), t.mayType)
 	}
 	if r.Statement == "" && r.Status != session.Waiting {
 		t.showLine(r)
@@ -167,6 +167,7 @@ func (t *terminal) status() remote.Status {
 		status.Failed = true
 	}
 	t.asCurrent(func(s *session.Sessions) {
+		status.Names = s.Tooling().Names()
 		status.Nodes = slices.Clone(s.NodeNames())
 		status.LiveNodes = slices.Clone(s.LiveNodes())
 		status.HasPasteStopped = s.Tooling().HasPasteStopped()

@@ -7,6 +7,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/errcode"
 	"conclave/engine/operation"
+	"conclave/engine/protocol/nodename"
 	"conclave/internal/server/database"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -17,18 +18,20 @@ import (
 
 // parseForTerminal parses a line. A statement that no terminal may run becomes an error, so that, as after a syntax
 // error, none of the line runs.
-func parseForTerminal(request *remote.Request) (stmts []lang.Statement) {
+func parseForTerminal(request *remote.Request, names nodename.Table) (stmts []lang.Statement) {
 	line := strings.TrimSuffix(strings.ReplaceAll(string(request.Line), "\n", " "), "\r")
 	if request.IsTyped {
-		stmts, _ = lang.ParseLine(line, 1)
+		stmts, _ = lang.ParseLineFor(line, 1, names)
 	} else {
 		var parser lang.Parser
+		parser.SetNames(names)
 		stmts, _ = parser.Line(nil, line, 1)
 		stmts, _ = parser.End(stmts)
 	}
 	for i := range stmts {
 		if node, isNode := resolveNode(stmts[i].Node); isNode {
 			stmts[i] = lang.Statement{Pos: stmts[i].Pos, Session: stmts[i].Session, Node: node}
+			stmts[i].SetNames(names)
 		}
 		if refusal := refusalOf(stmts[i]); refusal != "" {
 			stmts[i] = refuse(stmts[i], refusal)
@@ -39,7 +42,9 @@ func parseForTerminal(request *remote.Request) (stmts []lang.Statement) {
 
 // refuse returns the statement that fails with a message in place of st.
 func refuse(st lang.Statement, message string) lang.Statement {
-	text := lang.InOneLine([]lang.Statement{{Node: st.Node}})
+	bare := lang.Statement{Node: st.Node}
+	bare.SetNames(st.Names())
+	text := lang.InOneLine([]lang.Statement{bare})
 	err := &lang.Error{Pos: st.Pos, Code: errcode.Unsupported, Message: message, Text: text}
 	return lang.Statement{Pos: st.Pos, Node: lang.Invalid{Err: err}}
 }
@@ -82,7 +87,7 @@ func refusalOf(st lang.Statement) string {
 	if row.Group == lang.GroupSQL {
 		return "SQL is not available in conclave connect. Send it with psql or a driver, to the same server."
 	}
-	if _, err := needsAdmin(st.Node); err == nil {
+	if _, err := needsAdmin(st.Node, st.Names()); err == nil {
 		return ""
 	}
 	subject, alternative := row.Word, alternatives[row.Word]
@@ -109,7 +114,7 @@ func (t *terminal) denial(st lang.Stmt) string {
 	locksReads := t.openTxn() != 0 && s.sessions.Tooling().TxnOptionsOf(s.name).Locking
 	ops := writesAndLocks(st, locksReads)
 	_, isReset := st.(lang.Reset)
-	affectsOthers, _ := needsAdmin(st)
+	affectsOthers, _ := needsAdmin(st, "")
 	var reason string
 	switch {
 	case len(ops) > 0 && !t.host.AllowsKeyWrites():
@@ -166,7 +171,7 @@ func (c *console) touchesSQL(op engine.Op) bool {
 
 // mayType reports whether the terminal would run all of a line.
 func (t *terminal) mayType(line string) bool {
-	stmts, _ := lang.ParseLine(line, 1)
+	stmts, _ := lang.ParseLineFor(line, 1, t.session.names())
 	return !slices.ContainsFunc(stmts, func(st lang.Statement) bool {
 		return refusalOf(st) != "" || t.denial(st.Node) != ""
 	})

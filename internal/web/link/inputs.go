@@ -25,7 +25,7 @@ func checkInputs(files []file) error {
 func (c inputChecker) check(script file) error {
 	c.isKnown[script.name] = true
 	resolve := func(name string) string { return path.Join(path.Dir(script.name), filepath.ToSlash(name)) }
-	stmts, _ := lang.ParseFile(script.name, script.text) // the run reports the errors
+	stmts, _ := lang.ParseFileForAny(script.name, script.text) // the run reports the errors
 	for i, st := range stmts {
 		name, isScript := "", false
 		switch node := st.Node.(type) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/sql/parse"
 	"conclave/util/text/kvtext"
@@ -43,6 +44,9 @@ type Prompt struct {
 func NewPrompt() *Prompt {
 	return &Prompt{Session: "main", reader: Reader{parser: lang.Parser{Typed: true}, countsWithinUnit: true}}
 }
+
+// SetNames tells the prompt the names that the nodes have now.
+func (p *Prompt) SetNames(names nodename.Table) { p.reader.SetNames(names) }
 
 // Add takes the next line, and returns the entries that it completes.
 func (p *Prompt) Add(line string) (entries []Entry) {

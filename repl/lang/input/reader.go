@@ -13,6 +13,7 @@ package input
 import (
 	"iter"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 )
 
@@ -63,6 +64,9 @@ type Reader struct {
 	units []Unit
 	stmts []lang.Statement
 }
+
+// SetNames tells the reader the names that the nodes have now.
+func (r *Reader) SetNames(names nodename.Table) { r.parser.SetNames(names) }
 
 // Add takes the next line, and returns the units that it completes. They and their statements are valid until the
 // next call.

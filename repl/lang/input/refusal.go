@@ -100,7 +100,7 @@ func correction(stmts []lang.Statement) string {
 			continue
 		}
 		// What a transaction's ID was meant to say depends on the lines before it, which have not run.
-		meant, _ := lang.ParseLine(bad.Err.Meant, 1)
+		meant, _ := lang.ParseLineFor(bad.Err.Meant, 1, st.Names())
 		if len(meant) == 0 || bad.Err.Txn != 0 {
 			return ""
 		}

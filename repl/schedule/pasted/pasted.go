@@ -146,7 +146,7 @@ func Schedules(typed, paste string) (statements, note string, err error) {
 	setup := r.applyPremises(&schedules[0])
 	var stmts []string
 	for _, s := range schedules {
-		stmt := lang.Canonical(s.Stmt)
+		stmt := lang.CanonicalFor(s.Stmt, "")
 		if len(schedules) > 1 {
 			stmt = s.Label + ": " + stmt
 		}

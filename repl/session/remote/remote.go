@@ -17,6 +17,7 @@ package remote
 import (
 	"time"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/session"
 )
 
@@ -125,6 +126,8 @@ type Status struct {
 	HasPasteStopped bool
 	// IsLinear confirms Display.IsLinear, which an older server ignores.
 	IsLinear bool `json:",omitempty"`
+	// Names has the names of the nodes, with which the terminal parses a paste.
+	Names nodename.Table `json:",omitempty"`
 }
 
 // Conn is the terminal's end of a connection.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/course/lesson"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -12,6 +13,9 @@ import (
 
 // Script is a parsed script together with its source lines.
 type Script struct {
+	// NodeNames has the names of the nodes before the first statement.
+	NodeNames nodename.Table
+
 	Name  string // the file name in results
 	Dir   string // base directory for SOURCE; "" means the directory of Name
 	lines []string
@@ -25,14 +29,17 @@ type Script struct {
 }
 
 // Parse parses a script. If there are syntax errors, it returns all of them and no script.
-func Parse(name string, src []byte) (*Script, []*lang.Error) {
+func Parse(name string, src []byte) (*Script, []*lang.Error) { return ParseFor(name, src, "") }
+
+// ParseFor is Parse for a script that starts on a cluster whose nodes have the given names.
+func ParseFor(name string, src []byte, names nodename.Table) (*Script, []*lang.Error) {
 	src = textfile.Decode(src)
-	stmts, errs := lang.ParseFile(name, src)
+	stmts, errs := lang.ParseFileFor(name, src, names)
 	if len(errs) > 0 {
 		return nil, errs
 	}
 	text := strings.TrimSuffix(string(src), "\n")
-	s := &Script{Name: name, stmts: stmts, source: src}
+	s := &Script{Name: name, NodeNames: names, stmts: stmts, source: src}
 	s.minKey, s.maxKey = minMaxKeys(stmts)
 	s.hasCaptions = slices.ContainsFunc(stmts, isCaptionLine)
 	if text == "" {

@@ -31,7 +31,8 @@ func (p *painter) eventList() picture {
 }
 
 func eventLines(events []scene.Event) (lines []displayLine) {
-	timeWidth, nodeWidth := 0, len("n1")
+	const minNodeWidth = 2
+	timeWidth, nodeWidth := 0, minNodeWidth
 	for i := range events {
 		timeWidth = max(timeWidth, len(phrase.Duration(events[i].Time)))
 		nodeWidth = max(nodeWidth, phrase.Width(events[i].Node))

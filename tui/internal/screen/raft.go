@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"conclave/engine/protocol"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/view"
 	"conclave/explain/rafttable"
 	"conclave/explain/txntrace"
@@ -122,7 +123,7 @@ func (p *painter) drawRPCs(a canvas.Area) {
 		rpcs = append(rpcs, idle)
 	}
 	for y, r := range rpcs {
-		r.draw(a, y)
+		r.draw(a, y, p.s.Names)
 	}
 	if hidden > 0 {
 		a.Put(0, 0, fmt.Sprintf("+%d", hidden), style.Dim)
@@ -261,12 +262,9 @@ func idleHeartbeats(t *rafttable.Table) (r rpc, ok bool) {
 
 // draw draws the senders, the arrow and the receivers, after a margin for the count of hidden
 // arrows. A request points right and a reply left, so the leader or candidate stays on the left.
-func (r *rpc) draw(a canvas.Area, y int) {
-	const maxArrowWidth, wideScreen = 64, 80
-	namesWidth := len("n1 n2 n3 n4")
-	if a.W < wideScreen {
-		namesWidth = len("n1 +3")
-	}
+func (r *rpc) draw(a canvas.Area, y int, names nodename.Table) {
+	const maxArrowWidth = 64
+	namesWidth := widthOfRPCEnds(names, a.W)
 	const countWidth, space = len("+99 "), 1
 	ar := arrow{from: countWidth + namesWidth + space}
 	ar.to = min(a.W-namesWidth-pictureMargins, ar.from+maxArrowWidth)
@@ -295,10 +293,26 @@ func (r *rpc) draw(a canvas.Area, y int) {
 	a.Put(rightStart, y, nodeList(right, namesWidth), style.Strong)
 }
 
+// widthOfRPCEnds returns the cells for the nodes at each end of an arrow: up to four names, and at least
+// one name and a count of the others.
+func widthOfRPCEnds(names nodename.Table, screenWidth int) int {
+	const wideScreen, numOnWideScreen = 80, 4
+	longest := 0
+	for i := range max(names.Len(), 1) {
+		longest = max(longest, phrase.Width(names.Name(i+1)))
+	}
+	withCount := longest + len(" +3")
+	if screenWidth < wideScreen {
+		return withCount
+	}
+	const maxWidth = 17
+	return max(withCount, min(numOnWideScreen*(longest+1)-1, maxWidth))
+}
+
 // nodeList names the nodes in w cells, and counts those that do not fit.
 func nodeList(nodes []string, w int) string {
 	text := strings.Join(nodes, " ")
-	for n := len(nodes) - 1; len(text) > w && n > 0; n-- {
+	for n := len(nodes) - 1; phrase.Width(text) > w && n > 0; n-- {
 		text = fmt.Sprintf("%s +%d", strings.Join(nodes[:n], " "), len(nodes)-n)
 	}
 	return text

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"conclave/engine/errcode"
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/course/lesson"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -50,15 +51,15 @@ type file struct {
 
 type digest [sha256.Size]byte
 
-// Read reads the script at path, and the files that it runs.
-func Read(path string, lessons fs.FS) *Version {
+// Read reads the script at path, and the files that it runs. The nodes have the given names at its start.
+func Read(path string, names nodename.Table, lessons fs.FS) *Version {
 	src, err := session.ReadScript(path)
 	failed := &Version{files: map[string]file{path: {src, err}}}
 	if err != nil {
 		failed.Err = cannotRead(path, err)
 		return failed
 	}
-	script, errs := drive.Parse(path, src)
+	script, errs := drive.ParseFor(path, src, names)
 	if len(errs) > 0 {
 		failed.Err = syntaxError(errs[0])
 		return failed
@@ -227,14 +228,14 @@ func (s *scanner) scanFile(id scriptID, src []byte) (digest, error) {
 	if len(bytes.TrimSpace(textfile.Decode(src))) == 0 {
 		return digest{}, errors.New(filepath.Base(name) + " is empty")
 	}
-	stmts, errs := lang.ParseFile(name, src)
+	stmts, errs := lang.ParseFileForAny(name, src)
 	if len(errs) > 0 {
 		return digest{}, syntaxError(errs[0])
 	}
 	hash := sha256.New()
 	for i, st := range stmts {
 		included := s.scanStatement(name, stmts[i:])
-		fmt.Fprintf(hash, "%s %s: %s\n", included[:], st.Session, st.Canonical())
+		fmt.Fprintf(hash, "%s %s: %s\n", included[:], st.Session, lang.InOneLine(stmts[i:i+1]))
 	}
 	s.scanned[id] = digest(hash.Sum(nil))
 	return s.scanned[id], nil

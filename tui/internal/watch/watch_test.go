@@ -151,7 +151,7 @@ func TestReadFindsErrorsAndEffects(t *testing.T) {
 		write(t, "talk.kv", c.main)
 		write(t, "sub/outer.kv", "SOURCE inner.kv\n")
 		write(t, "sub/inner.kv", c.inner)
-		v := Read("talk.kv", nil)
+		v := Read("talk.kv", "", nil)
 		if (v.Err == nil) != (c.err == "") || (v.Err != nil && !strings.HasPrefix(v.Err.Error(), c.err)) {
 			t.Errorf("%q: the error is %v, want %q", c.main, v.Err, c.err)
 		}

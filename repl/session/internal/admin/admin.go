@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/lang/warning"
 	"conclave/repl/result"
@@ -57,6 +58,12 @@ func New(cluster *engine.Cluster, replicas int) Admin {
 	return Admin{cluster: cluster, replicated: replicas > 1, heuristicCommits: map[string]bool{}}
 }
 
+// names returns the names of the nodes.
+func (a *Admin) names() nodename.Table { return a.cluster.Tooling().Names() }
+
+// name returns the name of a node.
+func (a *Admin) name(id lang.NodeID) string { return id.Name(a.names()) }
+
 // Describe completes the result of a statement that has waited for ticket, and whose error is err.
 func (a *Admin) Describe(r *result.Result, ticket backend.Ticket, err *result.Error) {
 	switch st := r.Stmt.(type) {
@@ -64,7 +71,7 @@ func (a *Admin) Describe(r *result.Result, ticket backend.Ticket, err *result.Er
 		a.describeSteps(r, ticket.(interface{ Steps() []engine.RebalanceStep }).Steps(), err)
 	case lang.Lead:
 		if err == nil {
-			r.Told = []string{a.describeElection(st.Key, st.Node.String())}
+			r.Told = []string{a.describeElection(st.Key, a.name(st.Node))}
 		}
 	case lang.Move:
 		if err == nil {

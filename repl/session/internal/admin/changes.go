@@ -33,7 +33,7 @@ func (a *Admin) ReportChanges(r *result.Result, err *result.Error, before *Nodes
 		a.reportCrash(r, err, node)
 	}
 	if st, recovers := r.Stmt.(lang.Recover); recovers {
-		requested := names(st.Nodes())
+		requested := a.namesOf(st.Nodes())
 		if st.All {
 			requested = before.down
 		}
@@ -41,7 +41,7 @@ func (a *Admin) ReportChanges(r *result.Result, err *result.Error, before *Nodes
 	}
 	if st, removes := r.Stmt.(lang.RemoveNode); removes && err != nil {
 		draining := without(a.cluster.NodeNames(), a.cluster.ActiveNodes())
-		if node := st.Node.String(); slices.Contains(draining, node) {
+		if node := a.name(st.Node); slices.Contains(draining, node) {
 			reportDraining(err, node)
 		}
 	}

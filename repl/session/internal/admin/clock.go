@@ -13,7 +13,7 @@ import (
 // Clock sets the offset and the rate of a node's clock. An omitted one keeps its value.
 func (a *Admin) Clock(call *stmt.Call, st lang.Clock) *result.Error {
 	source, clocks := a.cluster.Clocks()
-	c := engine.ClockView{Node: st.Node.String(), Rate: 100}
+	c := engine.ClockView{Node: a.name(st.Node), Rate: 100}
 	isNode := func(v engine.ClockView) bool { return v.Node == c.Node }
 	if i := slices.IndexFunc(clocks, isNode); i >= 0 {
 		c = clocks[i]

@@ -27,7 +27,7 @@ func (a *Admin) Disk(call *stmt.Call, st lang.Disk) *result.Error {
 	modes := map[lang.DiskState]engine.DiskMode{
 		lang.DiskOK: engine.DiskOK, lang.DiskFull: engine.DiskFull, lang.DiskFail: engine.DiskFail,
 	}
-	node := st.Node.String()
+	node := a.name(st.Node)
 	err := a.act(call, func() error { return a.cluster.Disk(node, modes[st.State]) })
 	switch {
 	case err != nil, st.State != lang.DiskFull:
@@ -41,7 +41,7 @@ func (a *Admin) Disk(call *stmt.Call, st lang.Disk) *result.Error {
 
 // Vote arms or disarms the no vote of a node.
 func (a *Admin) Vote(call *stmt.Call, st lang.Vote) *result.Error {
-	node := st.Node.String()
+	node := a.name(st.Node)
 	if !st.No {
 		if err := a.cluster.Tooling().SetNoVote(node, false); err != nil {
 			return errs.From(err)
@@ -76,7 +76,7 @@ func (a *Admin) Vote(call *stmt.Call, st lang.Vote) *result.Error {
 
 // Corrupt flips a bit of a record in a node's log. The same statement flips it back.
 func (a *Admin) Corrupt(call *stmt.Call, st lang.Corrupt) *result.Error {
-	node := st.Node.String()
+	node := a.name(st.Node)
 	lsn := uint64(st.LSN.V)
 	if err := a.act(call, func() error { return a.cluster.Corrupt(node, lsn) }); err != nil {
 		return err
@@ -95,7 +95,7 @@ func (a *Admin) Resolve(call *stmt.Call, st lang.Resolve) *result.Error {
 		a.heuristicCommits[st.Txn.String()] = true
 	}
 	return a.act(call, func() error {
-		return a.cluster.Resolve(uint64(st.Txn), st.Commit, st.Node.String())
+		return a.cluster.Resolve(uint64(st.Txn), st.Commit, a.name(st.Node))
 	})
 }
 
@@ -136,7 +136,7 @@ func adviseRepeat(call *stmt.Call, err *result.Error) *result.Error {
 // Delay adds a delay to the link between two nodes.
 func (a *Admin) Delay(call *stmt.Call, st lang.Delay) *result.Error {
 	return a.act(call, func() error {
-		return a.cluster.Delay(st.From.String(), st.To.String(), st.By.D)
+		return a.cluster.Delay(a.name(st.From), a.name(st.To), st.By.D)
 	})
 }
 
@@ -150,11 +150,11 @@ func (a *Admin) Kill(call *stmt.Call, st lang.Kill) *result.Error {
 					Advise("%s: KILL COORDINATOR kills its coordinator.", c.Name)
 			}
 			return errs.New(errcode.NoTxn, "%s has had no transaction, so it has no coordinator.",
-				call.Client.Name).Advise("KILL n1 names a node.")
+				call.Client.Name).Advise("KILL %s names a node.", a.name(1))
 		}
 		return a.killNode(call, call.Client.LastNode, st.Point, st.N)
 	}
-	nodes := names(st.Nodes())
+	nodes := a.namesOf(st.Nodes())
 	valid := a.cluster.NodeNames()
 	if st.Point == "" {
 		down := a.downNodes()
@@ -178,9 +178,9 @@ func (a *Admin) Kill(call *stmt.Call, st lang.Kill) *result.Error {
 	return nil
 }
 
-func names(ids []lang.NodeID) (nodes []string) {
+func (a *Admin) namesOf(ids []lang.NodeID) (nodes []string) {
 	for _, id := range ids {
-		nodes = append(nodes, id.String())
+		nodes = append(nodes, a.name(id))
 	}
 	return nodes
 }
@@ -236,7 +236,7 @@ func ordinal(n int64) string {
 // Recover submits RECOVER. With ALL, one corrupt log does not keep the other nodes down.
 func (a *Admin) Recover(st lang.Recover) *engine.Ticket {
 	if !st.All {
-		return a.cluster.SubmitRecover(validOrFirstInvalid(names(st.Nodes()), a.downNodes())...)
+		return a.cluster.SubmitRecover(validOrFirstInvalid(a.namesOf(st.Nodes()), a.downNodes())...)
 	}
 	a.restarted = a.downNodes()
 	return a.cluster.SubmitRecover(a.restarted...)
@@ -257,7 +257,7 @@ func (a *Admin) downNodes() (down []string) {
 func (a *Admin) describeRecovery(r *result.Result) {
 	var requested, up, absent []string
 	if st, is := r.Stmt.(lang.Recover); is && !st.All {
-		requested = names(st.Nodes())
+		requested = a.namesOf(st.Nodes())
 	}
 	for _, n := range a.cluster.NodeViews() {
 		switch {
@@ -335,7 +335,7 @@ func (a *Admin) inDoubt(r *result.Result) (list []string) {
 
 // Checkpoint checkpoints one node, or all live nodes.
 func (a *Admin) Checkpoint(call *stmt.Call, st lang.Checkpoint) *result.Error {
-	node := stmt.OptionalNode(st.HasNode, st.Node)
+	node := stmt.OptionalNode(st.HasNode, st.Node, a.names())
 	err := a.act(call, func() error { return a.cluster.Checkpoint(node) })
 	if err != nil {
 		return err
@@ -375,7 +375,7 @@ func (a *Admin) Partition(call *stmt.Call, st lang.Partition) *result.Error {
 	for _, ids := range st.Groups {
 		var group []string
 		for _, id := range ids {
-			name, err := stmt.NodeName(a.cluster, id)
+			name, err := stmt.NodeName(a.cluster, a.names(), id)
 			if err != nil {
 				return err
 			}
@@ -407,7 +407,7 @@ func (a *Admin) dropOrDuplicate(call *stmt.Call, st lang.Hit,
 			call.Note("a node's message to itself bypasses the network: it always arrives")
 		}
 		return a.act(call, func() error {
-			return next(st.From.String(), st.To.String(), int(min(st.N.V, math.MaxInt32)))
+			return next(a.name(st.From), a.name(st.To), int(min(st.N.V, math.MaxInt32)))
 		})
 	}
 	for _, m := range a.cluster.Messages() {

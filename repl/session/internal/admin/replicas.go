@@ -15,12 +15,12 @@ import (
 
 // Lead submits LEAD, a leadership transfer.
 func (a *Admin) Lead(st lang.Lead) *engine.Ticket {
-	return a.cluster.SubmitLead(st.Key, st.Node.String())
+	return a.cluster.SubmitLead(st.Key, a.name(st.Node))
 }
 
 // Move submits MOVE, which moves a replica.
 func (a *Admin) Move(st lang.Move) *engine.Ticket {
-	return a.cluster.SubmitMove(st.Key, stmt.OptionalNode(st.HasFrom, st.From), st.To.String())
+	return a.cluster.SubmitMove(st.Key, stmt.OptionalNode(st.HasFrom, st.From, a.names()), a.name(st.To))
 }
 
 // KillLeader is Kill for the leader of the range of a key.
@@ -68,7 +68,7 @@ func (a *Admin) noteLeaders(call *stmt.Call) {
 // Split splits a range at a key.
 func (a *Admin) Split(call *stmt.Call, st lang.Split) *result.Error {
 	err := a.act(call, func() error {
-		return a.cluster.Split(st.Key, stmt.OptionalNode(st.HasNode, st.Node))
+		return a.cluster.Split(st.Key, stmt.OptionalNode(st.HasNode, st.Node, a.names()))
 	})
 	startsAtKey := func(r engine.RangeView) bool { return r.From == st.Key }
 	if err == nil && !slices.ContainsFunc(a.cluster.RangeViews(), startsAtKey) {

@@ -22,7 +22,7 @@ func (a *Admin) separation(keys []string, holder, preferred string) []string {
 		return nil
 	}
 	key := slices.Max(keys)
-	split := lang.Canonical(lang.Split{Key: key})
+	split := lang.CanonicalFor(lang.Split{Key: key}, a.names())
 	target := a.otherNode(a.cluster.ActiveNodes(), holder, preferred)
 	if a.replicated || target == "" {
 		return []string{split}
@@ -62,7 +62,7 @@ func (a *Admin) otherNode(nodes []string, holder, preferred string) (found strin
 // has a vote.
 func (a *Admin) remedyForOnePhase(keys []string, holder string) string {
 	// n1 coordinates, so its messages to itself would not show.
-	const preferred = "n2"
+	preferred := a.name(2)
 	statements := a.separation(keys, holder, preferred)
 	if statements == nil {
 		return "SET one-phase off"

@@ -32,7 +32,7 @@ func (a *Admin) Auto(call *stmt.Call, st lang.Auto) *result.Error {
 
 // Break sets a breakpoint.
 func (a *Admin) Break(call *stmt.Call, st lang.Break) *result.Error {
-	node := stmt.OptionalNode(st.HasNode, st.Node)
+	node := stmt.OptionalNode(st.HasNode, st.Node, a.names())
 	err := a.act(call, func() error { return a.cluster.Break(node, st.Point) })
 	if err == nil {
 		a.breakpoints = append(a.breakpoints, warning.Trigger{Node: node, Point: st.Point, IsBreakpoint: true})
@@ -115,11 +115,11 @@ func (a *Admin) stepNode(call *stmt.Call, st lang.Step) *result.Error {
 	var err error
 	switch {
 	case st.Range != "":
-		v, err = a.cluster.StepTimer(st.Node.String(), "election", st.RangeNumber())
+		v, err = a.cluster.StepTimer(a.name(st.Node), "election", st.RangeNumber())
 	case st.Timer == "":
-		v, err = a.cluster.StepNode(st.Node.String())
+		v, err = a.cluster.StepNode(a.name(st.Node))
 	default:
-		v, err = a.cluster.StepTimer(st.Node.String(), st.Timer, uint64(st.Txn))
+		v, err = a.cluster.StepTimer(a.name(st.Node), st.Timer, uint64(st.Txn))
 	}
 	switch {
 	case err != nil:
@@ -127,11 +127,11 @@ func (a *Admin) stepNode(call *stmt.Call, st lang.Step) *result.Error {
 	case v.Taken > 0:
 		call.Tell(a.describeEvents(call, v.Lines...)...)
 	case st.Range != "":
-		call.Tell(fmt.Sprintf("no timer of %s runs on %s", st.Range, st.Node))
+		call.Tell(fmt.Sprintf("no timer of %s runs on %s", st.Range, a.name(st.Node)))
 	case st.Timer != "":
-		call.Tell(fmt.Sprintf("no %s of %s runs on %s", st.Timer, st.Txn, st.Node))
+		call.Tell(fmt.Sprintf("no %s of %s runs on %s", st.Timer, st.Txn, a.name(st.Node)))
 	default:
-		call.Tell(st.Node.String() + " has nothing to do: no returned message and no pending sync")
+		call.Tell(a.name(st.Node) + " has nothing to do: no returned message and no pending sync")
 	}
 	return nil
 }

@@ -25,12 +25,12 @@ func (a *Admin) Rebalance(lang.Rebalance) *engine.Ticket { return a.cluster.Subm
 
 // RemoveNode submits REMOVE NODE.
 func (a *Admin) RemoveNode(st lang.RemoveNode) *engine.Ticket {
-	return a.cluster.SubmitRemoveNode(st.Node.String())
+	return a.cluster.SubmitRemoveNode(a.name(st.Node))
 }
 
 // Place puts the oracle or the directory on a node.
 func (a *Admin) Place(call *stmt.Call, st lang.Place) *result.Error {
-	node := st.Node.String()
+	node := a.name(st.Node)
 	place, summary := a.cluster.PlaceDirectory, " holds the directory; each node caches its routes"
 	if st.Oracle {
 		place, summary = a.cluster.PlaceOracle, " holds the oracle; each timestamp costs a round trip"
@@ -64,9 +64,9 @@ func (a *Admin) describeSteps(r *result.Result, steps []engine.RebalanceStep, er
 		}
 		return
 	case removes && len(steps) == 0:
-		r.Told = []string{st.Node.String() + " is removed"}
+		r.Told = []string{a.name(st.Node) + " is removed"}
 	case removes:
-		r.Told = []string{st.Node.String() + " is removed, after " + count}
+		r.Told = []string{a.name(st.Node) + " is removed, after " + count}
 	case len(steps) == 0:
 		r.Told = []string{"the running nodes are balanced already"}
 		r.Notes = append(r.Notes, a.explainBalance())

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/stmt"
 	"conclave/util/text/phrase"
@@ -38,9 +39,9 @@ type Timers struct {
 	deferred [][]*Timed // fell due while their session was busy: one queue for each such session
 }
 
-// Add schedules st to run in a session at a virtual time.
-func (q *Timers) Add(at time.Duration, session string, st lang.Stmt, place stmt.Place) {
-	t := &Timed{Time: at, Session: session, Statement: lang.Canonical(st), parsed: st, place: place}
+// Add schedules st to run in a session at a virtual time. names has the names of the nodes.
+func (q *Timers) Add(at time.Duration, session string, st lang.Stmt, names nodename.Table, place stmt.Place) {
+	t := &Timed{Time: at, Session: session, Statement: lang.CanonicalFor(st, names), parsed: st, place: place}
 	i := sort.Search(len(q.future), func(i int) bool { return q.future[i].Time > at })
 	q.future = slices.Insert(q.future, i, t)
 }

@@ -17,7 +17,8 @@ import (
 // says why, and can follow the transaction's name.
 // The name may also be that of a prepared transaction, or a commit timestamp such as @2.
 func TxnAt(c *engine.Cluster, name string) (txn uint64, relation string) {
-	if node := strings.ToLower(name); slices.Contains(c.NodeNames(), node) {
+	names := c.Tooling().Names()
+	if node := names.Name(names.Number(strings.ToLower(name))); slices.Contains(c.NodeNames(), node) {
 		return txnOnNode(c, node)
 	}
 	if txn, relation = txnOfKey(c, name); txn != 0 {

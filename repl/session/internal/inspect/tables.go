@@ -51,7 +51,7 @@ func (in *Inspector) Txns(call *stmt.Call, _ lang.Txns) *result.Error {
 
 // Locks lists locks and intents with their waiters.
 func (in *Inspector) Locks(call *stmt.Call, st lang.Locks) *result.Error {
-	views, err := in.Cluster.LockViews(stmt.OptionalNode(st.HasNode, st.Node))
+	views, err := in.Cluster.LockViews(stmt.OptionalNode(st.HasNode, st.Node, in.Cluster.Tooling().Names()))
 	call.Note(in.downNodesNote())
 	if err != nil {
 		return errs.From(err)
@@ -111,7 +111,7 @@ func (in *Inspector) Versions(call *stmt.Call, st lang.Versions) *result.Error {
 
 // Wal lists write-ahead log records.
 func (in *Inspector) Wal(call *stmt.Call, st lang.Wal) *result.Error {
-	views, err := in.Cluster.Records(stmt.OptionalNode(st.HasNode, st.Node), rowLimit(st.HasN, st.N))
+	views, err := in.Cluster.Records(stmt.OptionalNode(st.HasNode, st.Node, in.Cluster.Tooling().Names()), rowLimit(st.HasN, st.N))
 	if err != nil {
 		return errs.From(err)
 	}
@@ -198,7 +198,7 @@ func (in *Inspector) Ranges(call *stmt.Call, _ lang.Ranges) *result.Error {
 
 // Routes lists the routing tables of the nodes.
 func (in *Inspector) Routes(call *stmt.Call, st lang.Routes) *result.Error {
-	views, err := in.Cluster.Routes(stmt.OptionalNode(st.HasNode, st.Node))
+	views, err := in.Cluster.Routes(stmt.OptionalNode(st.HasNode, st.Node, in.Cluster.Tooling().Names()))
 	if err != nil {
 		return errs.From(err)
 	}

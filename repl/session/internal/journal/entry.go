@@ -3,6 +3,7 @@ package journal
 import (
 	"time"
 
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/lang/warning"
 	"conclave/repl/result"
@@ -17,6 +18,7 @@ import (
 type Entry struct {
 	Statement lang.Statement // Session is always set, even if there was no prefix
 	Named     bool           // the statement had a session prefix
+	Names     nodename.Table // of the nodes, before the statement
 	At        stmt.Place
 	Sourced   bool   // run by a SOURCE, which has its own earlier entry
 	Steered   bool   // run by Control, in no session
@@ -52,7 +54,7 @@ func (e *Entry) Original() lang.Statement {
 
 // Text returns the canonical statement, with its session prefix if it had one.
 func (e *Entry) Text() string {
-	text := lang.Canonical(e.Statement.Node)
+	text := lang.CanonicalFor(e.Statement.Node, e.Names)
 	if e.Named {
 		text = e.Statement.Session + ": " + text
 	}

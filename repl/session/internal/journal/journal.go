@@ -10,6 +10,7 @@ import (
 	"encoding/binary"
 
 	"conclave/engine/blobs"
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/stmt"
 )
@@ -94,6 +95,7 @@ func (j *Journal) Append(e *Entry, text string) {
 		}
 		j.templates = append(j.templates, &template{kind: kind, Entry: Entry{
 			Statement: st, Named: e.Named, At: e.At, Sourced: e.Sourced, Steered: e.Steered, ID: e.ID,
+			Names: e.Names,
 		}})
 	}
 	if text == "" || len(text) > lang.MaxLine {
@@ -125,7 +127,7 @@ func (j *Journal) templateFor(i int) (tmpl *template, offset int) {
 // line.
 func (t *template) matches(e *Entry, kind Traits, offset int) bool {
 	st, tmpl := &e.Statement, &t.Statement
-	sameKind := kind == t.kind && e.flags() == t.flags()
+	sameKind := kind == t.kind && e.flags() == t.flags() && e.Names == t.Names
 	sameSource := st.Session == tmpl.Session && e.At.File == t.At.File && e.At.Dir == t.At.Dir
 	samePosition := st.Pos.Line-e.At.Line == tmpl.Pos.Line-t.At.Line && st.Pos.Col == tmpl.Pos.Col
 	isSameShape := sameKind && sameSource && samePosition
@@ -139,7 +141,7 @@ func (j *Journal) appendHeader(b []byte, tmpl *template, e *Entry, kind Traits) 
 	b = binary.AppendVarint(b, int64(e.At.Line-tmpl.At.Line))
 	b = binary.AppendVarint(b, int64(e.Statement.Pos.Line-e.At.Line))
 	b = binary.AppendUvarint(b, uint64(e.Statement.Pos.Col))
-	for _, word := range [...]string{e.Statement.Session, e.At.File, e.At.Dir} {
+	for _, word := range [...]string{e.Statement.Session, e.At.File, e.At.Dir, string(e.Names)} {
 		b = binary.AppendUvarint(b, j.shared.intern(word))
 	}
 	return b
@@ -189,9 +191,10 @@ func (j *Journal) Traits(i int) Traits {
 func (j *Journal) Entry(i int) Entry {
 	e, text := j.decodeHeader(i)
 	if e.Statement.Node == nil {
-		line, _ := lang.ParseLine(string(text), e.Statement.Pos.Line)
+		line, _ := lang.ParseLineFor(string(text), e.Statement.Pos.Line, e.Names)
 		e.Statement.Node = line[0].Node
 	}
+	e.Statement.SetNames(e.Names)
 	return e
 }
 
@@ -227,6 +230,7 @@ func (j *Journal) decodeHeader(i int) (e Entry, text []byte) {
 	e.Statement.Pos = lang.Pos{Line: e.At.Line + signed(), Col: int(number())}
 	e.Statement.Session = j.shared.list[number()]
 	e.At.File, e.At.Dir = j.shared.list[number()], j.shared.list[number()]
+	e.Names = nodename.Table(j.shared.list[number()])
 	e.Statement.Arrow = flags&flagArrow != 0
 	return j.withExtra(e), b
 }

@@ -28,7 +28,7 @@ func (t *Tracker) Advise(armed Faults, startNodes int) (_ Advice, exists bool) {
 	}
 	main := t.mainCommit()
 	groups := [][]string{main.Keys}
-	var faults Faults
+	faults := Faults{names: main.cluster.stmt.Names}
 	for _, c := range t.commits {
 		if c.cluster.line == main.cluster.line {
 			groups = append(groups, c.Keys)
@@ -40,6 +40,9 @@ func (t *Tracker) Advise(armed Faults, startNodes int) (_ Advice, exists bool) {
 	}
 	st := main.cluster.stmt
 	st.Split = splitKeys(groups, main.NumNodes, faults)
+	if st.Names != "" && main.NumNodes != st.Names.Len() { // NODES cannot name only some
+		return Advice{}, false
+	}
 	if main.NumNodes != defaultNodes || main.NumNodes != startNodes {
 		st.HasNodes = true
 		st.Nodes = lang.N(int64(main.NumNodes))

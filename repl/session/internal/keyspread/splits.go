@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-
-	"conclave/repl/lang"
 )
 
 // splitKeys returns the keys of CLUSTER SPLIT under which groups[0], and as many other groups as possible, span
@@ -46,7 +44,7 @@ func nodesByPreference(numNodes int, faults Faults) (nodes []int, numAvoided int
 	var participants, others, coordinators []int
 	for i := range numNodes {
 		node := (i+1)%numNodes + 1
-		name := lang.NodeID(node).String()
+		name := faults.names.Name(node)
 		switch {
 		case slices.Contains(faults.Participants, name):
 			participants = append(participants, node)

@@ -15,6 +15,7 @@ import (
 	"slices"
 
 	"conclave/engine/crashpoint"
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/sql/parse"
 )
@@ -38,6 +39,8 @@ type Faults struct {
 	// Coordinators crash while they coordinate. They get no key if the other nodes suffice, so that
 	// the script can still look at the participants.
 	Coordinators []string
+
+	names nodename.Table // of the nodes; only Advise sets it
 }
 
 // Commit is an attempt to commit several keys that are on one node.

@@ -10,6 +10,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/protocol"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/protocol/timestamp"
 	"conclave/repl/lang"
 )
@@ -332,12 +333,13 @@ type Topology struct {
 	Replicas int      // 0 means 1
 	OneRange bool
 	Sites    lang.Sites // if not nil, Nodes, Splits and OneRange do not apply
+	Names    nodename.Table
 }
 
 // With returns the topology with the arguments of a CLUSTER statement applied.
 func (t Topology) With(st lang.Cluster) Topology {
-	if st.Sites != nil || st.HasNodes || st.Split != nil || st.HasRanges {
-		t.Sites = st.Sites
+	if st.HasLayout() {
+		t.Sites, t.Names = st.Sites, st.Names
 	}
 	if st.HasNodes && int(st.Nodes.V) != t.Nodes {
 		t.Nodes, t.Splits = int(st.Nodes.V), nil

@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/errcode"
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
@@ -13,17 +14,19 @@ import (
 )
 
 // NodeName returns the name of a node, or NO_SUCH_NODE.
-func NodeName(store interface{ NodeNames() []string }, id lang.NodeID) (string, *result.Error) {
+func NodeName(
+	store interface{ NodeNames() []string }, names nodename.Table, id lang.NodeID,
+) (string, *result.Error) {
 	all := store.NodeNames()
-	if i := slices.Index(all, id.String()); i >= 0 {
+	if i := slices.Index(all, id.Name(names)); i >= 0 {
 		return all[i], nil
 	}
-	return "", errs.New(errcode.NoSuchNode, "there is no %s: the nodes are %s.", id, NodeList(all))
+	return "", errs.New(errcode.NoSuchNode, "there is no %s: the nodes are %s.", id.Name(names), NodeList(all, names))
 }
 
-// NodeList abbreviates a list of nodes: "n1 to n5". It spells out a list with gaps.
-func NodeList(nodes []string) string {
-	if len(nodes) <= 3 || nodes[len(nodes)-1] != lang.NodeID(len(nodes)).String() {
+// NodeList abbreviates a list of nodes: "n1 to n5". It spells out a list with gaps, or with chosen names.
+func NodeList(nodes []string, names nodename.Table) string {
+	if len(nodes) <= 3 || names != "" || nodes[len(nodes)-1] != names.Name(len(nodes)) {
 		return strings.Join(nodes, ", ")
 	}
 	return nodes[0] + " to " + nodes[len(nodes)-1]
@@ -38,11 +41,11 @@ func Bounds(s lang.Span) (from, to string) {
 }
 
 // OptionalNode returns the name of a node argument, or "" if it was not given.
-func OptionalNode(given bool, id lang.NodeID) string {
+func OptionalNode(given bool, id lang.NodeID, names nodename.Table) string {
 	if !given {
 		return ""
 	}
-	return id.String()
+	return id.Name(names)
 }
 
 // NodesOf returns the nodes that hold the given replicas.
