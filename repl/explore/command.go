@@ -38,9 +38,8 @@ duplicated messages at every possible point. The statements of session main
 before any other session's are the setup, which runs once, in order. The
 invariants are checked in every state, and the possible results are listed. If
 an invariant is violated, a short counterexample is printed as a script.
---examples writes a short script for each listed result, and blocked.kv for one
-blocked state. Each has the fewest faults that it needs, passes without flags,
-and plays in conclave dash. OUTCOME_UNKNOWN gets one for each later outcome.
+--examples writes a script for each listed result, and blocked.kv for a blocked
+state. Each has the fewest faults, needs no flags, and plays in conclave dash.
 
 The script's expectations (=>) are ignored unless --expect is given. Those of
 WAITING and of inspection statements are never checked.
