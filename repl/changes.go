@@ -6,6 +6,7 @@ import (
 	"conclave/engine"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -24,6 +25,8 @@ func (r *runner) subscribe(sess *session.Sessions) {
 	format := appendChangeText
 	if r.opts.JSON {
 		format = appendChangeJSON
+	} else if linear.IsRequested(r.opts.LookupEnv) {
+		format = appendChangeSentence
 	}
 	sess.Subscribe(feed.Prefix, func(c engine.Change) {
 		r.out.lines(func(dst []byte) []byte { return format(dst, &c) })
@@ -48,14 +51,20 @@ func (r *runner) flushChanges(sess *session.Sessions) {
 }
 
 func appendChangeText(dst []byte, c *engine.Change) []byte {
-	word := func(v *string) string {
-		if v == nil {
-			return "NIL"
-		}
-		return quoteData(*v)
+	return fmt.Appendf(dst, "@%-5d T%-5d %s  %s -> %s\n", c.TS, c.Txn, quoteData(c.Key), quoteOrNil(c.Old),
+		quoteOrNil(c.New))
+}
+
+func appendChangeSentence(dst []byte, c *engine.Change) []byte {
+	return fmt.Appendf(dst, "At @%d, T%d changes %s from %s to %s.\n", c.TS, c.Txn, quoteData(c.Key),
+		quoteOrNil(c.Old), quoteOrNil(c.New))
+}
+
+func quoteOrNil(v *string) string {
+	if v == nil {
+		return "NIL"
 	}
-	return fmt.Appendf(dst, "@%-5d T%-5d %s  %s -> %s\n", c.TS, c.Txn, quoteData(c.Key), word(c.Old),
-		word(c.New))
+	return quoteData(*v)
 }
 
 func appendChangeJSON(dst []byte, c *engine.Change) []byte {

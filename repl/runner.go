@@ -18,8 +18,6 @@ import (
 	"conclave/util/draw/palette"
 	"conclave/util/osfile/tty"
 	"conclave/util/osfile/userfile"
-	"conclave/util/text/ascii"
-	"conclave/util/text/linear"
 	"conclave/util/text/progress"
 )
 
@@ -84,10 +82,7 @@ func newRunner(o *Options) *runner {
 		r.printer = JSON{}
 		return r
 	}
-	r.text = &Text{}
-	r.text.IsLinear = linear.IsRequested(o.LookupEnv)
-	isASCII, _ := ascii.Setting(o.LookupEnv)
-	r.text.IsASCII = isASCII
+	r.text = NewText(o.LookupEnv)
 	if tty.UsesColour(string(o.Colour), r.out.isTerminal, o.LookupEnv) {
 		r.text.Style.Palette = palette.For(o.LookupEnv)
 	}

@@ -9,7 +9,9 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/util/text/ascii"
 	"conclave/util/text/lazy"
+	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -36,6 +38,12 @@ type Text struct {
 	IsLinear bool
 	// captionHeading is the caption that may head a table of captions. It is kept only in linear mode.
 	captionHeading []captionCell
+}
+
+// NewText returns a printer without colour, in the form that the environment asks for.
+func NewText(lookup func(string) (string, bool)) *Text {
+	isASCII, _ := ascii.Setting(lookup)
+	return &Text{IsASCII: isASCII, IsLinear: linear.IsRequested(lookup)}
 }
 
 const (

@@ -9,6 +9,7 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session"
+	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -49,9 +50,12 @@ func textbookName(a *result.Anomaly) string {
 	return cmp.Or(a.CommonName, a.TextbookName, verdict.CycleName(a.Name, nil))
 }
 
-// AnomalyText formats an anomaly for `conclave check`. summary explains the anomaly's name.
-func AnomalyText(a *result.Anomaly, summary string) string {
-	return strings.Join(anomalyLines(a, summary, defaultWidth), "\n") + "\n"
+// AnomalyPiece formats an anomaly for `conclave check`. summary explains the anomaly's name.
+func AnomalyPiece(a *result.Anomaly, summary string) linear.Piece {
+	format := func(a result.Anomaly) string {
+		return strings.Join(anomalyLines(&a, summary, defaultWidth), "\n") + "\n"
+	}
+	return linear.Picture(format(*a), format(withoutArrows(*a)))
 }
 
 // appendAnomalies appends the anomalies that CHECK found.

@@ -32,7 +32,7 @@ func appendRowsAsSentences(dst []byte, tab *result.Table) []byte {
 	for _, row := range tab.Rows {
 		cells := make([]string, len(row))
 		for c := range row {
-			text, column := result.CellText(tab, row, c), tab.Columns[c]
+			text, column := result.CellWords(tab, row, c), tab.Columns[c]
 			// A screen reader may skip a dash, and the next cell would then seem to be this column's.
 			if isPlaceholder := text == "-" && !column.Data && !column.SQL; !isPlaceholder {
 				cells[c] = text

@@ -73,7 +73,7 @@ func checkFiles(o *repl.Options, names []string, level string, asJSON bool) int 
 		if asJSON {
 			b.Write(rep.json())
 		} else {
-			b.WriteString(rep.text())
+			b.WriteString(rep.text(o.LookupEnv))
 		}
 		worst = max(worst, rep.verdict())
 	}

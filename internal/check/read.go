@@ -92,9 +92,9 @@ func checkFile(o *repl.Options, name, level string) (*report, error) {
 	}
 	for _, a := range anomalies {
 		textbook := verdict.AnomalyName(&a)
-		found := newAnomaly(
-			&result.Anomaly{Name: a.Name, Cycle: a.Cycle, Words: a.Words, TextbookName: textbook},
-			anomalykind.Lookup(a.Name).SummaryAfter(textbook))
+		shown := &result.Anomaly{Name: a.Name, Cycle: a.Cycle, Words: a.Words, TextbookName: textbook, Source: a}
+		result.WordEdges(shown, phrase.Txn)
+		found := newAnomaly(shown, anomalykind.Lookup(a.Name).SummaryAfter(textbook))
 		for _, t := range a.Txns {
 			found.Txns = append(found.Txns, phrase.Txn(t))
 		}
@@ -128,7 +128,7 @@ func checkJepsen(in io.Reader, f format, level string) (*report, error) {
 			summary = jepsen.Definition(a.Name)
 		}
 		converted := newAnomaly(
-			&result.Anomaly{Name: a.Name, Cycle: a.Cycle, Words: a.Words, TextbookName: textbook},
+			&result.Anomaly{Name: a.Name, Cycle: a.Cycle, LinearCycle: a.LinearCycle, Words: a.Words, TextbookName: textbook},
 			summary)
 		for _, t := range a.Txns {
 			converted.Txns = append(converted.Txns, t.Name)

@@ -10,6 +10,7 @@ import (
 	"conclave/repl"
 	"conclave/repl/lang"
 	"conclave/repl/result"
+	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -43,13 +44,13 @@ type anomaly struct {
 	Words []text     `json:"words"`
 	Where []location `json:"where,omitempty"`
 
-	description string // for the text output
+	description linear.Piece // for the text output
 }
 
 func newAnomaly(a *result.Anomaly, summary string) anomaly {
 	return anomaly{
 		Name: a.Name, Cycle: texts(a.Cycle), Words: texts(a.Words),
-		description: repl.AnomalyText(a, summary),
+		description: repl.AnomalyPiece(a, summary),
 	}
 }
 
@@ -101,7 +102,8 @@ func (r *report) json() []byte {
 	return b.Bytes()
 }
 
-func (r *report) text() string {
+// text returns the report for people, in the form that the environment asks for.
+func (r *report) text(lookup func(string) (string, bool)) string {
 	var b strings.Builder
 	name, txns := lang.Escape(string(r.File)), phrase.Count(r.Count, "transaction")
 	if r.isJepsen {
@@ -118,7 +120,7 @@ func (r *report) text() string {
 		fmt.Fprintf(&b, "UNKNOWN %s: no verdict on %s\n", name, txns)
 	}
 	for _, a := range r.Anomalies {
-		b.WriteString(a.description)
+		b.WriteString(linear.Pieces{a.description}.Format(lookup))
 		for _, w := range a.Where {
 			line := fmt.Sprintf("%s is line %d, process %s: %s", w.Txn, w.Line, w.Process, w.Ops)
 			// 73 columns and an indent of 6 make the 79 of the other lines.

@@ -21,6 +21,7 @@ import (
 	"conclave/util/osfile/signals"
 	"conclave/util/osfile/tty"
 	"conclave/util/osfile/userfile"
+	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 	"conclave/util/text/progress"
 	"conclave/util/text/shellword"
@@ -158,7 +159,11 @@ func printReport(o *repl.Options, opts *Options, r *report.Result) (code int) {
 		if tty.UsesColour(string(o.Colour), isTerminal, o.LookupEnv) {
 			colours = palette.For(o.LookupEnv)
 		}
-		code = o.Print(r.Text(width, colours))
+		if linear.IsRequested(o.LookupEnv) {
+			code = o.Print(r.LinearText(width))
+		} else {
+			code = o.Print(r.Text(width, colours))
+		}
 	}
 	prefix := "conclave: "
 	for line := range strings.Lines(r.Failures()) {

@@ -414,6 +414,15 @@ delete = "RUN sql 'DELETE FROM jobs WHERE id = 1'"`)
 	}
 }
 
+func TestLinearReportWithPostgres(t *testing.T) {
+	startPostgres(t)
+	t.Setenv("CONCLAVE_ACCESSIBLE", "1")
+	_, out, _ := runCommand(t, races("lost_update"))
+	if !strings.Contains(out, "\n1. A") || !strings.Contains(out, " gives ") || strings.ContainsAny(out, "─│") {
+		t.Errorf("want the timeline as sentences:\n%s", out)
+	}
+}
+
 func TestNoVerdict(t *testing.T) {
 	testsize.NeedShell(t)
 	for message, opts := range map[string]Options{

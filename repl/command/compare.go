@@ -14,8 +14,6 @@ import (
 	"conclave/repl/result"
 	"conclave/repl/session"
 	"conclave/util/osfile/userfile"
-	"conclave/util/text/ascii"
-	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 	"conclave/util/text/synonym"
 )
@@ -153,11 +151,7 @@ func (c *comparison) print(o *repl.Options, statement string) int {
 
 // printResult prints a result as the prompt would, and returns the exit code.
 func printResult(o *repl.Options, r *session.Result) int {
-	text := new(repl.Text)
-	text.IsLinear = linear.IsRequested(o.LookupEnv)
-	isASCII, _ := ascii.Setting(o.LookupEnv)
-	text.IsASCII = isASCII
-	var printer repl.Printer = text
+	var printer repl.Printer = repl.NewText(o.LookupEnv)
 	if o.JSON {
 		printer = repl.JSON{}
 	}

@@ -14,6 +14,7 @@ import (
 	"conclave/repl/scriptrun"
 	"conclave/repl/session"
 	"conclave/util/osfile/userfile"
+	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -23,6 +24,9 @@ type diagramFlags struct {
 	txn                 uint64
 	timelines, messages bool
 }
+
+// formatLinear is the format of standard output for a screen reader. The other formats are file extensions.
+const formatLinear = "linear"
 
 // Diagram returns the command `conclave diagram`.
 func Diagram() *Command {
@@ -76,6 +80,8 @@ func (d *diagramFlags) run(o *repl.Options, args []string) int {
 		return Usage(o, "diagram", "diagram takes one script: FILE, LESSON or lesson LESSON")
 	case d.timelines && needsMessages:
 		return Usage(o, "diagram", "--timelines excludes --messages, --txn and an .mmd file")
+	case file == "" && linear.IsRequested(o.LookupEnv):
+		format = formatLinear
 	case file == "":
 		format = "txt"
 	case format != "svg" && format != "mmd" && format != "txt":
@@ -134,6 +140,9 @@ func (d *diagramFlags) draw(
 	h, failures, err := handout.Of(s, config, d.txn)
 	if err != nil || len(h.Pages) == 0 {
 		return "", failures, err
+	}
+	if format == formatLinear {
+		return h.Sentences(), failures, nil
 	}
 	text, _ := h.Render(format)
 	return text, failures, nil

@@ -24,7 +24,7 @@ func (d *diagramFlags) drawsTimelines(s handout.Script, format string) bool {
 }
 
 // drawTimelines runs a script, and returns the timeline of each group of overlapping transactions
-// in the format "txt" or "svg". The text is "" if there is no such group.
+// in the format "txt", "svg" or formatLinear. The text is "" if there is no such group.
 func drawTimelines(
 	s handout.Script, config session.Config, format string,
 ) (text string, failures []session.Failure, err error) {
@@ -55,6 +55,12 @@ func drawTimelines(
 		return timeline.Sheet(s.Title, all), failures, nil
 	}
 	parts := []string{s.Title + "\n"}
+	if format == formatLinear {
+		for _, t := range all {
+			parts = append(parts, timeline.Sentences(t))
+		}
+		return strings.Join(parts, "\n"), failures, nil
+	}
 	for _, t := range all {
 		parts = append(parts, t.Text(80))
 	}

@@ -19,6 +19,7 @@ import (
 	"conclave/repl/session"
 	"conclave/util/text/bytesize"
 	"conclave/util/text/flagvalue"
+	"conclave/util/text/linear"
 )
 
 // gradeFlags holds the flags of `conclave grade`.
@@ -146,7 +147,11 @@ func (g *gradeFlags) gradeClass(o *repl.Options, rubric *grade.Rubric, args []st
 	if len(submissions) == 0 {
 		return fail(o, errors.New("no submissions in "+strings.Join(args, ", ")))
 	}
-	format := grade.Table(rubric, submissions, g.details || len(submissions) == 1)
+	hasDetails := g.details || len(submissions) == 1
+	format := grade.Table(rubric, submissions, hasDetails)
+	if linear.IsRequested(o.LookupEnv) {
+		format = grade.LinearTable(rubric, hasDetails)
+	}
 	if g.book.CSV {
 		format = grade.CSV(rubric)
 	} else if o.JSON {

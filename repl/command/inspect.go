@@ -53,7 +53,7 @@ func runInspect(o *repl.Options, args []string) int {
 		text, _ = json.Marshal(report) // its types all have an encoding
 		text = append(text, '\n')
 	} else if err == nil {
-		text = report.appendText(nil)
+		text = report.appendText(nil, repl.NewText(o.LookupEnv))
 	}
 	code := o.Print(string(text))
 	for _, damage := range report.Damage {
@@ -167,16 +167,16 @@ func newDirReport(path string, dir *engine.DirView, manifestErr error) *dirRepor
 	return r
 }
 
-func (r *dirReport) appendText(b []byte) []byte {
+func (r *dirReport) appendText(b []byte, printer *repl.Text) []byte {
 	b = fmt.Appendf(b, "%s: format %d, %s, %s of each range\n\n", lang.Escape(r.Dir), r.Format,
 		phrase.Count(len(r.Logs), "node"), phrase.Count(r.Replicas, "replica"))
 	ranges := result.NewTable("range", "from:d", "to:d", "node")
 	for _, v := range r.Ranges {
 		ranges.Add(v.Range, orAbsent(string(v.From)), orAbsent(string(v.To)), v.Node)
 	}
-	b = appendTable(b, ranges)
+	b = appendTable(b, printer, ranges)
 	for i := range r.Logs {
-		b = r.Logs[i].appendText(append(b, '\n'))
+		b = r.Logs[i].appendText(append(b, '\n'), printer)
 	}
 	var damaged []string
 	for _, log := range r.Logs {
@@ -190,7 +190,7 @@ func (r *dirReport) appendText(b []byte) []byte {
 	return fmt.Appendf(b, "\ndamaged: the files of %s\n", phrase.And(damaged))
 }
 
-func (log *logReport) appendText(b []byte) []byte {
+func (log *logReport) appendText(b []byte, printer *repl.Text) []byte {
 	if log.Damaged && log.Bytes == 0 {
 		return fmt.Appendf(b, "%s: the files cannot be read\n", log.Node)
 	}
@@ -208,7 +208,7 @@ func (log *logReport) appendText(b []byte) []byte {
 			orAbsent(v.printedDetail))
 	}
 	if len(log.Records) > 0 {
-		b = appendTable(b, records)
+		b = appendTable(b, printer, records)
 	}
 	if log.TornTail != "" {
 		b = append(append(b, lang.Escape(log.TornTail)...), '\n')
@@ -225,6 +225,6 @@ func orAbsent(s string) any {
 }
 
 // appendTable appends a table as the prompt prints it.
-func appendTable(b []byte, t *result.Table) []byte {
-	return new(repl.Text).Append(b, &session.Result{Stmt: lang.Wal{}, Status: session.OK, Rows: t})
+func appendTable(b []byte, printer *repl.Text, t *result.Table) []byte {
+	return printer.Append(b, &session.Result{Stmt: lang.Wal{}, Status: session.OK, Rows: t})
 }

@@ -47,6 +47,22 @@ func (h *Handout) Text(width int) string {
 	return b.String()
 }
 
+// Sentences returns the handout as linear text.
+func (h *Handout) Sentences() string {
+	parts := []string{lang.Escape(h.Title) + "\n"}
+	for _, p := range h.Pages {
+		text := p.Sentences()
+		if len(p.Said) > 0 {
+			text = strings.Join(p.Said, "; ") + "\n" + text
+		}
+		parts = append(parts, text)
+	}
+	for _, note := range h.Notes {
+		parts = append(parts, note+"\n")
+	}
+	return strings.Join(parts, "\n")
+}
+
 // Sizes of a handout in SVG, in pixels.
 const (
 	gutter            = 24 // between two diagrams

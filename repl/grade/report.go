@@ -11,6 +11,7 @@ import (
 
 	"conclave/repl/grade/gradebook"
 	"conclave/repl/lang"
+	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -55,6 +56,9 @@ type table struct {
 	rubric  *Rubric
 	widths  []int // of the file, each task, and the score
 	details bool
+
+	// columns names the cells of each row. It is nil except in linear text.
+	columns []string
 }
 
 // Table returns a Format with a column for each task. With details, each row is followed by the
@@ -75,6 +79,15 @@ func Table(r *Rubric, submissions []Submission, details bool) Format {
 	return t
 }
 
+// LinearTable is Table for a screen reader: each row is a sentence.
+func LinearTable(r *Rubric, details bool) Format {
+	columns := []string{"submission"}
+	for i := range r.Tasks {
+		columns = append(columns, fmt.Sprintf("task %d:", i+1))
+	}
+	return &table{rubric: r, details: details, columns: append(columns, "score", "note")}
+}
+
 func (t *table) Header() string {
 	var legend strings.Builder
 	var cells []string
@@ -86,6 +99,9 @@ func (t *table) Header() string {
 		}
 		fmt.Fprintf(&legend, "#%d  %s (%s %s)\n", i+1, lang.Escape(task.Name),
 			formatPoints(task.Points), unit)
+	}
+	if t.columns != nil {
+		return legend.String() + "\n"
 	}
 	return legend.String() + "\n" + t.line("submission", append(cells, "score"), "note")
 }
@@ -111,6 +127,9 @@ func (t *table) Row(res Result) string {
 }
 
 func (t *table) line(file string, numbers []string, note string) string {
+	if t.columns != nil {
+		return linear.Row(t.columns, slices.Concat([]string{file}, numbers, []string{note})) + "\n"
+	}
 	line := file + phrase.Pad(file, t.widths[0])
 	for i, number := range numbers {
 		line += fmt.Sprintf("  %*s", t.widths[i+1], number)

@@ -20,6 +20,22 @@ func CellText(tab *Table, row []Cell, c int) string {
 	return FormatCell(tab.Columns[c], cell)
 }
 
+// SetCellWords gives the cells of tab that have drawing as their text the words that replace it in linear text.
+func SetCellWords(tab *Table, drawing, words string) {
+	if tab.words == nil {
+		tab.words = map[string]string{}
+	}
+	tab.words[drawing] = words
+}
+
+// CellWords is CellText for linear text.
+func CellWords(tab *Table, row []Cell, c int) string {
+	if words, isDrawing := tab.words[row[c].S]; isDrawing {
+		return words
+	}
+	return CellText(tab, row, c)
+}
+
 // FormatCell formats a cell. User data is quoted as it would be typed, so that an empty string is
 // visible and the string "NIL" is not mistaken for a missing value.
 func FormatCell(col Column, c Cell) string {

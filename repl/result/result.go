@@ -159,10 +159,10 @@ type Anomaly struct {
 func WordEdges(a *Anomaly, name func(txn uint64) string) {
 	a.LinearCycle = nil
 	for _, edge := range a.Source.Edges {
-		a.LinearCycle = append(a.LinearCycle, name(edge.From)+" to "+name(edge.To)+", "+edge.Label)
+		a.LinearCycle = append(a.LinearCycle, linear.Edge(name(edge.From), name(edge.To), edge.Label))
 	}
 	for _, fact := range a.Source.FactEdges {
-		a.LinearCycle = append(a.LinearCycle, name(a.Source.Txns[0])+" to "+fact.Target+", "+fact.Label)
+		a.LinearCycle = append(a.LinearCycle, linear.Edge(name(a.Source.Txns[0]), fact.Target, fact.Label))
 	}
 }
 

@@ -17,6 +17,8 @@ type Table struct {
 
 	// records holds the log records that the rows describe. It is nil except in a table of WAL.
 	records map[recordID]*view.Record
+	// words has the linear text of each cell that is a drawing, by the cell's text.
+	words map[string]string
 }
 
 // Column is a column of a Table.

@@ -59,7 +59,9 @@ func (s *Schedule) conflictSerializable() Verdict {
 		return yes(order, "In the order %s every edge points forward. "+
 			"Swapping adjacent steps that do not conflict turns the schedule into that serial one.", order)
 	}
-	return no(g.formatCycle(), "%s", explainCycle(g.cycle))
+	v := no(g.formatCycle(), "%s", explainCycle(g.cycle))
+	v.LinearBecause = g.wordCycle()
+	return v
 }
 
 // explainCycle says why no serial order satisfies all edges of a cycle.

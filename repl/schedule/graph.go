@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine/cycles"
 	"conclave/repl/lang"
+	"conclave/util/text/linear"
 )
 
 // edge says that one transaction must precede another, because of one step of each. A schedule of n
@@ -18,6 +19,11 @@ type edge struct {
 
 func (e edge) String() string {
 	return fmt.Sprintf("T%d -%s-> T%d", e.from.Txn, e.to.Item, e.to.Txn)
+}
+
+// words is String for linear text: "T1 to T2, on A".
+func (e edge) words() string {
+	return linear.Edge(names([]int{e.from.Txn}), names([]int{e.to.Txn}), "on "+e.to.Item)
 }
 
 // graph is a precedence graph. It keeps the first edge for each pair of transactions and each item.
@@ -90,6 +96,15 @@ func (g *graph) shortestCycle() (cycle []edge) {
 		cycle = append(cycle, g.edges[e.Key])
 	}
 	return cycle
+}
+
+// wordCycle is formatCycle for linear text.
+func (g *graph) wordCycle() string {
+	var edges []string
+	for _, e := range g.cycle {
+		edges = append(edges, e.words())
+	}
+	return strings.Join(edges, ", then ")
 }
 
 // formatCycle returns the cycle on one line: T1 -A-> T2 -B-> T1.

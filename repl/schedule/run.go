@@ -1,10 +1,10 @@
 package schedule
 
 import (
-	"strings"
-
 	"conclave/repl/lang"
 	"conclave/repl/lang/play"
+	"conclave/util/text/linear"
+	"conclave/util/text/phrase"
 )
 
 // Cluster runs the steps. It must be empty, and have one session per transaction.
@@ -13,7 +13,7 @@ type Cluster interface {
 	// that it unblocked.
 	Say(session string, st lang.Stmt) []Answer
 	// Check returns the verdict of a CHECK, naming transactions by their sessions.
-	Check(st lang.Check) string
+	Check(st lang.Check) linear.Pieces
 }
 
 // Answer is the result of a statement.
@@ -33,7 +33,7 @@ type runner struct {
 }
 
 // Play runs the steps on a cluster and describes the results. how describes the cluster's settings.
-func (s *Schedule) Play(c Cluster, how string) string {
+func (s *Schedule) Play(c Cluster, how string) linear.Pieces {
 	r := runner{Cluster: c, txns: map[string]int{}, waits: map[int]bool{}}
 	r.queue.Add(s.stepsToRun())
 	for r.runNext() {
@@ -41,16 +41,18 @@ func (s *Schedule) Play(c Cluster, how string) string {
 	var p page
 	p.paragraph("", "On conclave (%s) a read sees committed versions and its own writes. "+
 		"Each transaction begins at its first step, and writes its name:", how)
-	p.table(r.rows)
+	p.table([]string{"step", "statement", "result"}, r.rows, r.rows)
 	for _, st := range []lang.Check{{}, {Level: lang.Serializable}} {
-		p.paragraph(lang.Canonical(st)+": ", "%s", c.Check(st))
+		head, found := lang.Canonical(st)+": ", c.Check(st)
+		p.add(linear.Picture(phrase.Hang(head, found.Text(), width), head+found.Words()))
+		p.endLine()
 	}
 	// A long answer leaves only these lines on the screen, where they could pass for its verdict.
 	if s.graph.cycle != nil {
 		p.paragraph("", "These checks apply to conclave's run. "+
 			"The schedule as written is not conflict-serializable.")
 	}
-	return strings.TrimSuffix(p.String(), "\n")
+	return p.Pieces[:len(p.Pieces)-1] // without the last line break
 }
 
 // stepsToRun returns the steps that are judged, and the begin steps of their transactions.

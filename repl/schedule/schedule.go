@@ -115,6 +115,9 @@ type Verdict struct {
 	Because  string // the witness: a step, an order or a cycle
 	Rule     string // the definition of the property
 	Reason   string // the explanation, in sentences
+
+	// LinearBecause replaces Because in linear text. It is "" unless Because draws a cycle.
+	LinearBecause string
 }
 
 // properties lists the properties that Verdicts checks.

@@ -14,12 +14,14 @@ import (
 	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/lang/play"
+	"conclave/repl/result"
 	"conclave/repl/schedule"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/inspect"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
 	"conclave/util/osfile/userfile"
+	"conclave/util/text/linear"
 )
 
 // schedule classifies a textbook schedule, and runs it on a scratch cluster.
@@ -57,7 +59,7 @@ func (an analyzer) schedule(call *stmt.Call, st lang.Schedule) *Error {
 		}
 		explained[n].Property += " with other locks"
 	}
-	call.Result.Text = steps.Explain(explained) + "\n" + played
+	result.SetPieces(&call.Result, slices.Concat(steps.Explain(explained), linear.Pieces{linear.Text("\n")}, played)...)
 	return nil
 }
 
@@ -72,6 +74,9 @@ func tabulateVerdicts(call *stmt.Call, verdicts []schedule.Verdict, assumed map[
 	for _, v := range verdicts {
 		row := []any{v.Property, v.Holds, v.Because, stmt.OrAbsent(assumed[v.Property])}
 		t.Add(row[:len(columns)]...)
+		if v.LinearBecause != "" {
+			result.SetCellWords(t, v.Because, v.LinearBecause)
+		}
 	}
 }
 
@@ -136,23 +141,27 @@ func (sr scheduleRunner) answer(r *Result) string {
 	return "ok"
 }
 
-func (sr scheduleRunner) Check(st lang.Check) string {
-	var found []string
+func (sr scheduleRunner) Check(st lang.Check) linear.Pieces {
+	var found, foundInWords []string
 	for _, a := range sr.s.cluster.Tooling().Search(LevelOf(st)).Anomalies {
-		var arrows []string
+		var arrows, edges []string
 		for _, edge := range a.Edges {
 			arrows = append(arrows, edge.Format(sr.s.Owner))
+			edges = append(edges, linear.Edge(sr.s.Owner(edge.From), sr.s.Owner(edge.To), edge.Label))
 		}
 		if arrows == nil { // an anomaly of one transaction
 			arrows = []string{sr.s.Owner(a.Txns[0])}
+			edges = arrows
 		}
 		kind := cmp.Or(verdict.AnomalyName(&a), anomaly.Lookup(a.Name).Definition)
-		found = append(found, fmt.Sprintf("%s (%s): %s", a.Name, kind, strings.Join(arrows, ", ")))
+		head := fmt.Sprintf("%s (%s): ", a.Name, kind)
+		found = append(found, head+strings.Join(arrows, ", "))
+		foundInWords = append(foundInWords, head+strings.Join(edges, ", then "))
 	}
 	if found == nil {
-		return "no anomaly"
+		return linear.Pieces{linear.Text("no anomaly")}
 	}
-	return strings.Join(found, "; ")
+	return linear.Pieces{linear.Picture(strings.Join(found, "; "), strings.Join(foundInWords, "; "))}
 }
 
 // LevelOf returns the isolation level against which a CHECK statement checks the history.

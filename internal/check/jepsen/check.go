@@ -92,6 +92,9 @@ type Anomaly struct {
 	Txns  []Txn    // the transactions involved
 
 	TextbookName string `json:"-"` // of a cycle, such as "lost update", or ""
+
+	// LinearCycle is Cycle without arrows. It is nil unless the anomaly is a cycle.
+	LinearCycle []string `json:"-"`
 }
 
 // Txn is a transaction involved in an anomaly.

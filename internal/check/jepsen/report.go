@@ -8,6 +8,7 @@ import (
 
 	"conclave/engine/cycles"
 	"conclave/explain/verdict"
+	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 )
 
@@ -99,15 +100,23 @@ func (ck *checker) reportCycle(name string, edges []cycles.Edge) {
 	ck.report(name, arrows, words, txns...)
 	if a := ck.found[name]; a != previous {
 		a.TextbookName = verdict.CycleName(name, edges)
+		for _, e := range edges {
+			a.LinearCycle = append(a.LinearCycle, linear.Edge(txnName(e.From), txnName(e.To), ck.edgeLabel(e)))
+		}
 	}
 }
 
 // edgeText formats an edge as CHECK does: "T1 -rw x-> T2".
 func (ck *checker) edgeText(e cycles.Edge) string {
+	return fmt.Sprintf("%s -%s-> %s", txnName(e.From), ck.edgeLabel(e), txnName(e.To))
+}
+
+// edgeLabel returns the kind of an edge and its key, if it has one: "rw x".
+func (ck *checker) edgeLabel(e cycles.Edge) string {
 	if e.Kind == cycles.Before {
-		return fmt.Sprintf("%s -%v-> %s", txnName(e.From), e.Kind, txnName(e.To))
+		return e.Kind.String()
 	}
-	return fmt.Sprintf("%s -%v %s-> %s", txnName(e.From), e.Kind, ck.keyText(e.Key), txnName(e.To))
+	return e.Kind.String() + " " + ck.keyText(e.Key)
 }
 
 // edgeSentence describes an edge in words.

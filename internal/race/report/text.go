@@ -11,6 +11,7 @@ import (
 	"conclave/internal/race/search"
 	"conclave/util/draw/cells"
 	"conclave/util/draw/palette"
+	"conclave/util/draw/timeline"
 	"conclave/util/text/kvtext"
 	"conclave/util/text/phrase"
 )
@@ -20,6 +21,8 @@ type writer struct {
 	strings.Builder
 	width  int
 	styles map[cells.Tone]lipgloss.Style // nil without colour
+
+	isLinear bool // timelines are sentences, and there are no rules
 }
 
 func newStyles(p *palette.Palette) map[cells.Tone]lipgloss.Style {
@@ -59,6 +62,15 @@ func (r *Result) Text(width int, colours *palette.Palette) string {
 	if colours != nil {
 		w.styles = newStyles(colours)
 	}
+	return w.result(r)
+}
+
+// LinearText is Text for a screen reader.
+func (r *Result) LinearText(width int) string {
+	return (&writer{width: width, isLinear: true}).result(r)
+}
+
+func (w *writer) result(r *Result) string {
 	w.findings(r, r.findings())
 	if r.First() == nil && len(r.Reports) > 0 && r.Reports[0].Replayed != nil {
 		w.timeline(r.Reports[0].Titles(), r.Reports[0].Replayed, nil)
@@ -71,7 +83,12 @@ func (r *Result) Text(width int, colours *palette.Palette) string {
 func (w *writer) findings(r *Result, all []*Finding) {
 	causes := groupByCause(slices.DeleteFunc(slices.Clone(all), r.accepts))
 	labels := make([]string, len(causes))
-	rule := func() { w.line("\n" + w.paint(cells.Dim, strings.Repeat("─", w.width))) }
+	rule := func() {
+		w.line("")
+		if !w.isLinear {
+			w.line(w.paint(cells.Dim, strings.Repeat("─", w.width)))
+		}
+	}
 	if len(causes) > 1 {
 		for i, c := range causes {
 			labels[i] = fmt.Sprintf("%d. ", i+1)
@@ -160,6 +177,10 @@ func escapeLines(text string) string {
 
 func (w *writer) timeline(commands []string, events []Event, d decisive) {
 	t := timelineOf(commands, events, d, w.width)
+	if w.isLinear {
+		w.line(timeline.Sentences(t))
+		return
+	}
 	for _, line := range t.Page(w.width).Lines() {
 		for _, span := range line {
 			w.WriteString(w.paint(span.Tone, span.Text))

@@ -43,3 +43,6 @@ func WaitChain(names []string) string {
 	}
 	return names[0] + " waits for " + strings.Join(names[1:], ", which waits for ")
 }
+
+// Edge words a labelled edge of a graph: "T1 to T2, rw x".
+func Edge(from, to, label string) string { return from + " to " + to + ", " + label }

@@ -69,6 +69,14 @@ func (pieces Pieces) Words() string {
 	return b.String()
 }
 
+// Format returns Words if the environment asks for linear text, and otherwise Text.
+func (pieces Pieces) Format(lookup func(string) (string, bool)) string {
+	if IsRequested(lookup) {
+		return pieces.Words()
+	}
+	return pieces.Text()
+}
+
 // Row words a row of a table. Each cell follows the name of its column, as in "node n1; key bob." Empty cells are
 // omitted. If a cell has a semicolon, full stops separate the cells instead.
 func Row(columns, cells []string) string {

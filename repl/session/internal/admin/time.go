@@ -95,7 +95,7 @@ func (a *Admin) eventDescriber(call *stmt.Call) func(engine.StepView) []string {
 	}
 }
 
-// describeEvents is diagnosis.Happened. It marks the crash points that are not armed, which linear text omits.
+// describeEvents is diagnosis.Happened. It marks the crash points that were merely passed, which linear text omits.
 func (a *Admin) describeEvents(call *stmt.Call, events ...uint64) []string {
 	if len(events) > 0 {
 		call.Result.ScreenOnly = diagnosis.PassedPoints(a.cluster, events[0], a.hasBreakpoint)
