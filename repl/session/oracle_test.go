@@ -51,6 +51,8 @@ type observedRun struct {
 	expiries   map[string]time.Duration // by transaction
 	sessionOf  map[uint64]string        // by transaction
 	numErrors  int
+	// scheduledMistakes has the error codes of the scheduled statements that could not run.
+	scheduledMistakes []string
 }
 
 func TestRandomRunsAgreeWithOracles(t *testing.T) {
@@ -85,6 +87,7 @@ func (r *observedRun) execute(st lang.Statement) {
 	}
 	cluster := r.s.Cluster()
 	r.liveBefore = cluster.LiveNodes()
+	numUnfinished := r.numUnfinished()
 	r.results = r.s.Execute(st, Place{File: "-"})
 	r.own = r.results[slices.IndexFunc(r.results, func(res Result) bool { return !res.Resumed && res.By == "" })]
 	if r.s.Cluster() != cluster {
@@ -93,7 +96,14 @@ func (r *observedRun) execute(st lang.Statement) {
 		clear(r.sessionOf)
 		clear(r.expiries)
 		r.scheduled = nil
+		r.numErrors += numUnfinished // the work of a discarded cluster has failed for good
+		r.scheduledMistakes = nil
 	}
+}
+
+// numUnfinished counts the work on the current cluster that would fail the script at its end.
+func (r *observedRun) numUnfinished() int {
+	return len(r.s.Cluster().ArmedCrashPoints()) + len(r.scheduledMistakes)
 }
 
 // withHeuristicDecision sometimes replaces st by a RESOLVE of a transaction that is in doubt.
@@ -283,7 +293,11 @@ func (r *observedRun) failures() (got, want []string) {
 		if code != "" && !isOfBackground && !isVictimOfPlay {
 			r.numErrors++
 		}
+		// A mistake in a scheduled statement is unfinished work, once for each code.
+		isMistake := code != "" && res.By == result.ByAfter && !res.Fits(lang.ExpectError(""))
+		if isMistake && !slices.Contains(r.scheduledMistakes, code) {
+			r.scheduledMistakes = append(r.scheduledMistakes, code)
+		}
 	}
-	numUnfired := len(r.s.Cluster().ArmedCrashPoints())
-	return []string{row(len(r.s.Failures()) + len(r.s.Pending()))}, []string{row(r.numErrors + numUnfired)}
+	return []string{row(len(r.s.Failures()) + len(r.s.Pending()))}, []string{row(r.numErrors + r.numUnfinished())}
 }
