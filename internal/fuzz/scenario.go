@@ -81,6 +81,7 @@ var scenarios = []*scenario{
 	preparedScenario,
 	preventionScenario,
 	priorityScenario,
+	readScenario,
 	replicaScenario,
 	combine("replicas-guesses", resolveOften, replicaScenario),
 	sagaScenario,

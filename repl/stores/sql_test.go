@@ -85,3 +85,38 @@ func TestForeignKeysLeaveNoOrphan(t *testing.T) {
 		}
 	})
 }
+
+// Each query takes a reverse scan or a batched read, and must find what it does in a plain scan of the table.
+func TestReverseScansAndBatchedReads(t *testing.T) {
+	forEachStore(t, func(t *testing.T, testdb testDB) {
+		client := connect(t, testdb.url())
+		client.run("CREATE TABLE t (id INT PRIMARY KEY, n INT, s TEXT); CREATE INDEX ON t (n); CREATE INDEX ON t (s)")
+		for from := 1; from < 300; from += 30 { // etcd limits the writes of a transaction
+			client.run(fmt.Sprintf("INSERT INTO t SELECT g, nullif(mod(g, 9), 4), 'a ' || mod(g, 50) FROM generate_series(%d, %d) g",
+				from, from+29))
+		}
+		client.run("DELETE FROM t WHERE id > 280 AND mod(id, 2) = 0") // etcd keeps tombstones
+		for _, level := range []string{"READ COMMITTED", "SNAPSHOT", "SERIALIZABLE"} {
+			client.run("BEGIN " + level + "; DELETE FROM t WHERE id = 297; INSERT INTO t VALUES (296, 8, 'b'), (400, 8, NULL)")
+			for _, rest := range []string{
+				"ORDER BY id DESC LIMIT 10", "WHERE id < 290 AND mod(id, 7) = 0 ORDER BY id DESC LIMIT 5",
+				"ORDER BY n DESC LIMIT 70", "ORDER BY s DESC LIMIT 3", "ORDER BY n DESC, id DESC LIMIT 5 OFFSET 100",
+				"WHERE n > 2", "WHERE id IN (SELECT generate_series(100, 420))",
+			} {
+				const query = "SELECT string_agg(concat(id, n, s), ' ') FROM (SELECT * FROM %s %s) l"
+				got := client.try(fmt.Sprintf(query, "t", rest))
+				want := client.try(fmt.Sprintf(query, "(SELECT * FROM t OFFSET 0) t", rest))
+				if got.Error != nil || want.Error != nil || got.Selected(1) != want.Selected(1) {
+					t.Errorf("%s, %s: got %s, %v, want %s", level, rest, got.Selected(1), got.Error, want.Selected(1))
+				}
+			}
+			client.run("ROLLBACK")
+		}
+		// The history has a batch as its single keys.
+		for _, name := range []string{"a", "b"} {
+			client.run(name + ": BEGIN SNAPSHOT; " + name + ": SELECT count(s) FROM t WHERE id IN (SELECT generate_series(1, 40)) => 40")
+		}
+		client.run("CHECK SERIALIZABLE => CHECK PASS; a: DELETE FROM t WHERE id = 7; a: COMMIT; b: DELETE FROM t WHERE id = 9; b: COMMIT")
+		client.run("CHECK SERIALIZABLE => CHECK ANOMALY G2-item")
+	})
+}
