@@ -200,7 +200,9 @@ func (b *binder) aggregate(name string, list []*parse.Expr, e *parse.Expr, s *sc
 	}
 	if a.Distinct && a.Order == nil { // PostgreSQL removes duplicates by sorting
 		requireOrder(a.Args[0])
-		a.Order = []SortKey{{}}
+		if a.DependsOnOrder() {
+			a.Order = []SortKey{{}}
+		}
 	}
 	if name == "json_agg" &&
 		(have[0].Kind == types.Array || list[0].IsColumn() && b.findRow(list[0], inner) != nil) {

@@ -118,6 +118,25 @@ type Aggregate struct {
 	TrimsZeros bool
 }
 
+// DependsOnOrder reports whether the result can depend on the order of the rows. That is so for a sum of
+// floats, and where it is one of several equal values with different texts, such as 1.0 and 1.00.
+func (a *Aggregate) DependsOnOrder() bool {
+	if a.Name == "count" {
+		return false
+	}
+	argument := a.Args[0].Type
+	// All values of a column of numeric(p, s) have the same scale.
+	hasSeveralTexts := types.HasSeveralTexts(argument.Scalar().Kind.Class()) &&
+		!(argument.Kind == types.Numeric && argument.Len > 0 && a.Args[0].Op == Slot)
+	switch a.Name {
+	case "sum", "avg":
+		return argument.Kind.IsFloat() || (a.Distinct && hasSeveralTexts)
+	case "min", "max", "bool_and", "bool_or", "every":
+		return hasSeveralTexts
+	}
+	return true
+}
+
 // SetCall is a call of a set-returning function. All are forms of generate_series or unnest.
 type SetCall struct {
 	Args []*Expr // start, stop and step; or one array; or none for WITH ORDINALITY

@@ -303,13 +303,11 @@ func extract(c *Context, a []value) (value, *sqlerr.Error) {
 // given unit, and resets the smaller ones.
 func dateTrunc(c *Context, a []value) (value, *sqlerr.Error) {
 	t := a[1].AsTime(c.Zone)
-	f := [7]int{t.Year(), int(t.Month()), t.Day(), t.Hour(), t.Minute(), t.Second(),
-		t.Nanosecond() / 1e6 * 1e6}
+	year, month, day := t.Date()
+	hour, minute, second := t.Clock()
+	f := [7]int{year, int(month), day, hour, minute, second, t.Nanosecond() / 1e6 * 1e6}
 	unit := types.UnitName(a[0].S)
-	keep, known := map[string]int{
-		"decade": 1, "year": 1, "quarter": 2, "month": 2, "week": 3, "day": 3, "hour": 4,
-		"minute": 5, "second": 6, "millisecond": 7,
-	}[unit]
+	keep, known := keptFields[unit]
 	switch {
 	case unit == "microsecond":
 		return a[1], nil
@@ -332,6 +330,12 @@ func dateTrunc(c *Context, a []value) (value, *sqlerr.Error) {
 	}
 	local := time.Date(f[0], time.Month(f[1]), f[2], f[3], f[4], f[5], f[6], time.UTC)
 	return types.CheckYear(types.FromTime(types.InZone(local, zone), a[1].Type))
+}
+
+// keptFields has the number of fields, from the year on, that date_trunc keeps for each unit.
+var keptFields = map[string]int{
+	"decade": 1, "year": 1, "quarter": 2, "month": 2, "week": 3, "day": 3, "hour": 4,
+	"minute": 5, "second": 6, "millisecond": 7,
 }
 
 // age subtracts two timestamps field by field. With one argument, it subtracts that from today.

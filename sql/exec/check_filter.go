@@ -28,6 +28,8 @@ type predicate struct {
 	subqueryTerms *resolvedTerms
 	// candidates is set if the rows that the statement selects are read again under a lock.
 	candidates *lockCandidates
+	// probes is set if the scan fills the hash table of a semi-join.
+	probes *probes
 	// skippingStatement is the text of the statement, if mayBeSkipped is true of the scan. Otherwise it is "".
 	skippingStatement string
 }
@@ -40,11 +42,14 @@ func (r *Executor) rowFilter(s *scan) engine.RowFilter {
 		subqueryTerms = s.subqueryTerms(r)
 		terms = slices.DeleteFunc(slices.Clone(terms), needsRun)
 	}
-	if len(terms) == 0 && subqueryTerms == nil && !s.isRelocked() && !r.mayBeSkipped(s) {
+	probes := r.probesOf(s.Relation)
+	hasTerms := len(terms) > 0 || subqueryTerms != nil || probes != nil
+	if !hasTerms && !s.isRelocked() && !r.mayBeSkipped(s) {
 		return nil
 	}
 	p := r.newPredicate(s.Relation, terms)
 	p.subqueryTerms = subqueryTerms
+	p.probes = probes
 	p.candidates = s.lockCandidates
 	if r.mayBeSkipped(s) {
 		p.skippingStatement = r.Statement.Text

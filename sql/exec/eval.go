@@ -33,6 +33,8 @@ type evalState struct {
 	// sides of IN and ANY.
 	copies map[*plan.Scan]*tableCopy
 	sets   map[*bind.Expr]*valueSet
+	// semiJoins has the semi-joins whose subqueries have run, by the tables that they read.
+	semiJoins map[*bind.Relation]*semiJoin
 	// relocked has the tables on the right side of a join whose rows are read again under a lock.
 	relocked map[*bind.Relation]*lockCandidates
 	// resolved has the results of scan.subqueryTerms.
@@ -124,6 +126,13 @@ func (r *Executor) gather(slots []int) types.Row {
 		row[i] = r.slots[slot]
 	}
 	return row
+}
+
+// scatter is the inverse of gather.
+func (r *Executor) scatter(slots []int, row types.Row) {
+	for i, slot := range slots {
+		r.slots[slot] = row[i]
+	}
 }
 
 func (r *Executor) row(slots bind.Range) types.Row { return r.slots[slots.Lo:slots.Hi] }

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -64,8 +65,12 @@ func explainPlan(r *Executor) {
 
 func (x *explainer) walkPlan() {
 	x.scans = map[*bind.Relation]*explainedScan{}
-	for _, n := range x.exec.plan.Subplans {
+	p := &x.exec.plan
+	for id, n := range p.Subplans {
 		x.walk(n, nil)
+		if id < len(p.Subqueries) && p.SemiJoins[p.Subqueries[id]] != nil {
+			x.describeSemiJoin(p.SemiJoins[p.Subqueries[id]])
+		}
 	}
 	x.walk(x.exec.plan.Root, nil)
 }
@@ -143,6 +148,14 @@ func (x *explainer) walk(n plan.Node, lockNode *plan.Lock) {
 			x.addUpdate(n.Write)
 		}
 	}
+}
+
+func (x *explainer) describeSemiJoin(n *plan.SemiJoin) {
+	after := "the first outer row"
+	if n.HasLookups {
+		after = fmt.Sprint(maxLookups, " outer rows")
+	}
+	x.addSentence("After %s, the table is read once into a hash table instead (a semi-join).", after)
 }
 
 func (x *explainer) addJoin(n *plan.Join) {

@@ -27,6 +27,8 @@ var thresholdQueries = []struct {
 	{"SELECT sum(id) FROM {z} z WHERE n <= {n}", []int{31, 32}},
 	// A join and a subquery change from lookups to a copy of the table.
 	{"SELECT count(*) FROM generate_series(1, {n}) g LEFT JOIN {y} y ON y.id = g", []int{200, 201}},
+	{"SELECT count(*) FROM generate_series(1, {n}) g WHERE EXISTS (SELECT FROM y WHERE m = g)", []int{200, 201}},
+	{"SELECT count(*) FROM generate_series(1, {n}) g WHERE NOT EXISTS (SELECT FROM y WHERE b7 = g)", []int{1, 2, 300}},
 	{"SELECT sum((SELECT m FROM y WHERE id = g)) FROM generate_series(1, {n}) g", []int{2000, 2001}},
 	{"SELECT sum((SELECT count(*) FROM {y} y WHERE id < g)) FROM generate_series(1, {n}) g", []int{21, 22}},
 	{"SELECT sum((SELECT count(*) FROM y WHERE id BETWEEN g AND g + 1)) FROM generate_series(1, {n}) g", []int{30, 300}},

@@ -266,6 +266,10 @@ func countSteps(v reflect.Value, name string, counts map[string]int) {
 			counts[name+" elements"]++
 			countSteps(v.Index(i), name, counts)
 		}
+	case reflect.Map:
+		for _, element := range v.Seq2() {
+			countSteps(element, name, counts)
+		}
 	case reflect.Struct:
 		if v.Type() == reflect.TypeFor[schema.Index]() {
 			counts["Index "+v.FieldByName("Name").String()]++
@@ -275,7 +279,7 @@ func countSteps(v reflect.Value, name string, counts map[string]int) {
 		}
 		for i := range v.NumField() {
 			if name := v.Type().Name() + "." + v.Type().Field(i).Name; !v.Field(i).IsZero() {
-				if counts[name]++; name != "Scan.Limit" { // it points up the tree
+				if counts[name]++; name != "Scan.Limit" && name != "Sort.Limit" { // they point up the tree
 					countSteps(v.Field(i), name, counts)
 				}
 			}

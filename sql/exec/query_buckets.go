@@ -1,45 +1,51 @@
 package exec
 
-import "conclave/sql/types"
+import (
+	"conclave/sql/internal/lazymap"
+	"conclave/sql/types"
+)
 
-// hashTable maps keys to values. Two keys are the same if their values are not distinct.
+// hashTable maps keys to values. Two keys are the same if their values are not distinct. The zero value is
+// an empty table.
 type hashTable[V any] struct {
-	byInt   map[int64]V // for a key that is one integer
-	byValue map[types.Value]V
+	// Most keys are one value that has only a number or only a string.
+	byNumber   map[int64]V
+	byString   map[string]V
+	byEncoding map[string]V
 }
 
-func newHashTable[V any](integers int) hashTable[V] {
-	return hashTable[V]{make(map[int64]V, integers), map[types.Value]V{}}
-}
-
-// canonical returns a value that is the same for two values exactly if appendHash is.
-func canonical(v types.Value) (_ types.Value, isInt bool) {
-	v = v.Canonical()
-	if v.IsNull() {
-		return types.Value{}, false
+// onlyValue returns the canonical form of a key's value. It returns NULL unless there is exactly one value.
+func onlyValue(key []types.Value) types.Value {
+	switch {
+	case len(key) != 1:
+		return null
+	case key[0].Type == types.Int || key[0].Type == types.Text:
+		return key[0]
 	}
-	return types.Value{Type: types.Int, N: v.N, S: v.S}, v.S == "" // the kind must not tell two values apart
+	return key[0].Canonical()
 }
 
 // get returns the value of a key, or zero.
 func (h *hashTable[V]) get(r *Executor, key []types.Value) V {
-	if len(key) != 1 {
-		return h.byValue[types.Value{S: string(r.hashKey(key))}]
+	v := onlyValue(key)
+	switch {
+	case !v.IsNull() && v.S == "":
+		return h.byNumber[v.N]
+	case !v.IsNull() && v.N == 0:
+		return h.byString[v.S]
 	}
-	v, isInt := canonical(key[0])
-	if isInt {
-		return h.byInt[v.N]
-	}
-	return h.byValue[v]
+	return h.byEncoding[string(r.hashKey(key))]
 }
 
 func (h *hashTable[V]) set(r *Executor, key []types.Value, value V) {
-	if len(key) != 1 {
-		h.byValue[types.Value{S: string(r.hashKey(key))}] = value
-	} else if v, isInt := canonical(key[0]); isInt {
-		h.byInt[v.N] = value
-	} else {
-		h.byValue[v] = value
+	v := onlyValue(key)
+	switch {
+	case !v.IsNull() && v.S == "":
+		lazymap.Set(&h.byNumber, v.N, value)
+	case !v.IsNull() && v.N == 0:
+		lazymap.Set(&h.byString, v.S, value)
+	default:
+		lazymap.Set(&h.byEncoding, string(r.hashKey(key)), value)
 	}
 }
 
@@ -52,9 +58,9 @@ type rowBuckets struct {
 }
 
 func newRowBuckets(r *Executor, rows []types.Row, column int) rowBuckets {
-	b := rowBuckets{groups: newHashTable[int32](0)}
+	var b rowBuckets
 	if len(rows) > 0 && rows[0][column].Type == types.Int {
-		b.groups = newHashTable[int32](len(rows))
+		b.groups.byNumber = make(map[int64]int32, len(rows))
 	}
 	groups, counts := make([]int32, len(rows)), make([]int32, 0, len(rows))
 	for i, row := range rows {

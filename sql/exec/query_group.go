@@ -5,7 +5,6 @@ import (
 
 	"conclave/sql/bind"
 	"conclave/sql/builtin"
-	"conclave/sql/internal/lazymap"
 	"conclave/sql/plan"
 	"conclave/sql/sqlerr"
 	"conclave/sql/types"
@@ -18,7 +17,7 @@ type group struct {
 	*bind.Query
 	node        *plan.Group
 	input       input
-	byKey       map[string]*groupState
+	byKey       hashTable[*groupState]
 	groups      []*groupState
 	current     *groupState // that of the current row, once it is known
 	added       int         // the number of aggregates that have taken the current row
@@ -38,7 +37,8 @@ const maxStreamedRows = 1024
 type groupState struct {
 	key, first   types.Row
 	accumulators []builtin.Accumulator
-	collected    [][]types.Row // the arguments of each aggregate with DISTINCT or ORDER BY
+	collected    [][]types.Row     // the arguments of each aggregate that has an Order
+	seen         []hashTable[bool] // the arguments of each other aggregate with DISTINCT
 }
 
 // openGroup opens a group operator. If it has a fallback, that is tried first.
@@ -75,7 +75,7 @@ func (g *group) next(r *Executor) bool {
 		}
 		if g.isStreaming && len(g.groups) > 0 && g.groups[0].key[0].Compare(r.slots[g.GroupBy[0].Slot]) != 0 {
 			g.pending = r.save(r.row(g.Range))
-			clear(g.byKey)
+			g.byKey = hashTable[*groupState]{}
 			g.returned++
 			return g.takeGroup(r)
 		}
@@ -137,14 +137,14 @@ func (g *group) find(r *Executor, key types.Row) *groupState {
 	if g.GroupBy == nil && g.groups != nil {
 		return g.groups[0]
 	}
-	s := g.byKey[string(r.hashKey(key))]
+	s := g.byKey.get(r, key)
 	if s == nil {
 		s = &groupState{key: slices.Clone(key), first: r.save(r.row(g.Range))}
 		s.accumulators = make([]builtin.Accumulator, len(g.Aggregates))
-		lazymap.Set(&g.byKey, string(r.hashBuf), s)
+		g.byKey.set(r, key, s)
 		g.groups = append(g.groups, s)
 		// The numbers estimate the bytes of a group and of an accumulator.
-		r.hold(0, 200+len(r.hashBuf)+64*len(g.Aggregates))
+		r.hold(0, 200+totalLength(key)+64*len(g.Aggregates))
 	}
 	return s
 }
@@ -185,6 +185,7 @@ func (g *group) add(r *Executor) {
 			return
 		// Skip a row that FILTER rejects, and a NULL that the aggregate ignores.
 		case !passesFilter, a.Arity > 0 && args[0].IsNull() && !builtin.KeepsNull(a.Name):
+		case a.Order == nil && a.Distinct && !g.isNewArgument(r, args):
 		case a.Order == nil:
 			r.accumulate(&s.accumulators[g.added], a, args)
 		default:
@@ -198,6 +199,23 @@ func (g *group) add(r *Executor) {
 	if g.GroupBy != nil {
 		g.current = nil
 	}
+}
+
+// isNewArgument reports whether the aggregate that takes the current row has not seen its arguments in the
+// current group, and notes them.
+func (g *group) isNewArgument(r *Executor, args types.Row) bool {
+	s := g.current
+	if s.seen == nil {
+		s.seen = make([]hashTable[bool], len(g.Aggregates))
+		r.hold(0, 200*len(g.Aggregates))
+	}
+	seen := &s.seen[g.added]
+	if seen.get(r, args) {
+		return false
+	}
+	seen.set(r, args, true)
+	r.hold(1, valueSize+totalLength(args))
+	return true
 }
 
 // result returns the value of the ith aggregate.

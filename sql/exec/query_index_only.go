@@ -15,6 +15,15 @@ import (
 // so that the trace and the history of a small table show which rows were read.
 const minIndexOnlyEntries = 32
 
+// manyRows is the number of rows that a statement has examined, from which its further scans are index-only
+// however small they are, as the lookups of a join may be.
+const manyRows = 128
+
+// isIndexOnly reports whether the reader takes its rows from the entries that it has found.
+func (rd *reader) isIndexOnly(numEntries int) bool {
+	return (numEntries >= minIndexOnlyEntries || rd.followsManyRows) && rd.isCovered()
+}
+
 // isCovered reports whether the reader's index has all the columns that are needed.
 func (rd *reader) isCovered() bool {
 	return rd.mayReadIndexOnly && schema.Covers(rd.table, rd.index, rd.skipped)
@@ -27,7 +36,7 @@ func (rd *reader) decodeEntry(r *Executor, row types.Row) bool {
 	}
 	rd.countWork(1)
 	rd.lastKey = rd.entries[0]
-	if !schema.DecodeEntry(rd.table, rd.index, rd.entries[0], row) {
+	if !schema.DecodeEntry(rd.table, rd.index, rd.entries[0], row, rd.skipsKey) {
 		r.fail(invalidRow(rd.table, rd.entries[0]))
 	}
 	rd.entries = rd.entries[1:]

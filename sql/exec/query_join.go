@@ -3,6 +3,7 @@ package exec
 import (
 	"slices"
 
+	"conclave/sql/bind"
 	"conclave/sql/plan"
 	"conclave/sql/types"
 )
@@ -24,6 +25,8 @@ type join struct {
 	matched bool     // that row has had a match
 	lookups int
 	lookup  operator // the matches of the left row, if they are looked up
+
+	ahead *rowsAhead // see readAhead
 
 	right     operator // fills the hash table
 	hasRight  bool     // the slots hold a right row that is not yet in it
@@ -57,6 +60,12 @@ func (j *join) next(r *Executor) bool {
 			j.left, j.candidate = nil, 0
 			break
 		}
+		if j.maySwap() {
+			if j.readAhead(r); r.halted {
+				return false
+			}
+			continue
+		}
 		if j.match(r) {
 			j.matched = true
 			return true
@@ -65,12 +74,12 @@ func (j *join) next(r *Executor) bool {
 		}
 		// An outer join returns an unmatched left row with NULLs on the right.
 		j.hasLeft = false
-		if !j.matched && j.Kind != "INNER" {
+		if !j.matched && (j.Kind == "LEFT" || j.Kind == "FULL") {
 			clear(r.row(j.RightSlots))
 			return true
 		}
 	}
-	return j.Kind == "FULL" && j.nextUnmatched(r)
+	return (j.Kind == "RIGHT" || j.Kind == "FULL") && j.nextUnmatched(r)
 }
 
 // advance moves to the next left row.
@@ -113,7 +122,7 @@ func (j *join) match(r *Executor) bool {
 	}
 	for j.candidate > 0 && r.tick() {
 		c := &j.rows[j.candidate-1]
-		j.restore(r, c.row)
+		r.scatter(j.kept, c.row)
 		matches := r.allTrue(j.Terms)
 		if r.halted {
 			break
@@ -130,8 +139,8 @@ func (j *join) match(r *Executor) bool {
 // build fills the hash table, and reports whether it is complete or has been given up.
 func (j *join) build(r *Executor) bool {
 	if j.right == nil {
-		j.right, j.chains = r.open(j.Right), newHashTable[[2]int32](0)
-		j.kept = j.slotsToKeep()
+		j.right = r.open(j.Right)
+		j.kept = usedSlots(j.right, j.RightSlots)
 	}
 	for !j.isBuilt && !j.hasTooManyPairs() && (j.hasRight || j.right.next(r)) {
 		key := r.evalAll(j.RightKeys)
@@ -159,37 +168,29 @@ func (j *join) build(r *Executor) bool {
 	return j.isBuilt
 }
 
-// slotsToKeep returns the slots of the right side, without the columns that its scan skips because
-// the statement does not use them.
-func (j *join) slotsToKeep() []int {
+// usedSlots returns the slots that an operator fills, without the columns that it skips because the statement
+// does not use them.
+func usedSlots(o operator, slots bind.Range) []int {
 	var skipped uint64
-	if s, isScan := j.right.(*scan); isScan && s.Range == j.RightSlots {
+	if s, isScan := o.(*scan); isScan && s.Range == slots {
 		skipped = s.reader.skipped
 	}
-	width := j.RightSlots.Hi - j.RightSlots.Lo
-	kept := make([]int, 0, width)
-	for column := range width {
+	used := make([]int, 0, slots.Hi-slots.Lo)
+	for column := range slots.Hi - slots.Lo {
 		if skipped&(1<<column) == 0 {
-			kept = append(kept, j.RightSlots.Lo+column)
+			used = append(used, slots.Lo+column)
 		}
 	}
-	return kept
+	return used
 }
 
-// restore puts a row of the hash table back into its slots.
-func (j *join) restore(r *Executor, row types.Row) {
-	for i, slot := range j.kept {
-		r.slots[slot] = row[i]
-	}
-}
-
-// nextUnmatched returns the right rows of a FULL join that had no match.
+// nextUnmatched returns the right rows of a RIGHT or FULL join that had no match.
 func (j *join) nextUnmatched(r *Executor) bool {
 	for j.build(r) && j.candidate < len(j.rows) {
 		j.candidate++
 		if !j.rows[j.candidate-1].matched {
 			clear(r.row(j.LeftSlots))
-			j.restore(r, j.rows[j.candidate-1].row)
+			r.scatter(j.kept, j.rows[j.candidate-1].row)
 			return true
 		}
 	}

@@ -43,6 +43,8 @@ type reader struct {
 	skipsKey   bool // with trustsRows: the primary key is not needed
 	// mayReadIndexOnly lets it take rows from the entries of an index that has all other columns.
 	mayReadIndexOnly bool
+	followsManyRows  bool // the statement had examined manyRows when the reader was opened
+	isUnordered      bool // see plan.Scan
 
 	locking    parse.Locking // NOWAIT and SKIP LOCKED also apply to reads that take no lock
 	takesLocks bool
@@ -291,8 +293,10 @@ func appendKeys(keys []string, pairs []engine.Pair) []string {
 // setEntries notes the rows of all matching entries of a secondary index, to be returned in the order of
 // their keys. It reuses the memory of entries.
 func (rd *reader) setEntries(entries []string) {
-	if len(entries) >= minIndexOnlyEntries && rd.isCovered() {
-		entries = inRowOrder(rd.index, entries)
+	if rd.isIndexOnly(len(entries)) {
+		if !rd.isUnordered {
+			entries = inRowOrder(rd.index, entries)
+		}
 		rd.entries = entries[rd.skip(len(entries)):]
 		return
 	}

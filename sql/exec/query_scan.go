@@ -90,6 +90,7 @@ func (s *scan) skipUnusedColumns(r *Executor) {
 		in.skipped &^= 1 << c
 	}
 	in.mayReadIndexOnly = !r.Catalog.Shared
+	in.followsManyRows = r.rowsExamined >= manyRows
 	// A program that embeds the engine can write keys without telling the catalog.
 	areRowsValid := r.isOnServer() && catalog.HasOnlyValidRows(r.Catalog)
 	in.trustsRows = areRowsValid && in.skipped != 0 && !t.ByColumn
@@ -200,7 +201,8 @@ func (s *scan) start(r *Executor) {
 		}
 	}
 	// Rows must come in primary key order. If the keys sort differently, sort a private copy.
-	if !s.IsKeyOrdered(t) {
+	in.isUnordered = s.IsUnordered
+	if !s.IsKeyOrdered(t) && !s.IsUnordered {
 		s.copy = new(tableCopy)
 	} else if s.StopsEarly && !r.Catalog.Shared {
 		in.page = pageSize
@@ -215,6 +217,9 @@ func (s *scan) start(r *Executor) {
 		s.applyDemand(r)
 	}
 	s.considerTable(r)
+	if in.index != &t.Key && in.isCovered() && s.hasOnlyMatches() {
+		s.needsFilter = false
+	}
 }
 
 // startAlternative points the reader at the current element of Alternatives.

@@ -27,15 +27,69 @@ func (b *buffer) next(r *Executor) bool {
 }
 
 // sorter sorts its input. If an index gives a part of the order, it sorts one group of rows at a time.
+//
+// Below a LIMIT it keeps only the best rows of a group. Whenever it has twice as many as are needed, it sorts
+// them and drops the worse half. It then ignores the rows that do not precede the worst of the others.
 type sorter struct {
 	*plan.Sort
 	input  operator    // nil once it is exhausted
 	group  []types.Row // read, and not yet sorted
 	sorted []types.Row
 	isOut  bool // the slots hold a sorted row, and not the input's latest
+
+	rowKeys []bind.SortKey // Keys, with positions in a row in place of slots; nil before the start
+	needed  int            // the number of rows that Limit takes; 0 for all
+	worst   types.Row      // the last of the needed rows at the latest sort of this group, or nil
+	dropped []types.Row    // their memory is reused
 }
 
+// start evaluates the limit. It can halt the run.
+func (s *sorter) start(r *Executor) {
+	if s.Limit != nil {
+		count, offset := r.evalLimit(s.Limit)
+		if r.halted {
+			return
+		}
+		if count > 0 && count < maxHeldRows && offset < maxHeldRows {
+			s.needed = int(count + offset)
+		}
+	}
+	s.rowKeys = slices.Clone(s.Keys)
+	for i := range s.rowKeys {
+		s.rowKeys[i].Index -= s.Slots.Lo
+	}
+}
+
+// add adds the row in the slots to the group, unless it cannot be needed.
+func (s *sorter) add(r *Executor) {
+	row := r.row(s.Slots)
+	if s.worst != nil && compareByKeys(row, s.worst, s.rowKeys) >= 0 {
+		return
+	}
+	if last := len(s.dropped) - 1; last >= 0 {
+		copy(s.dropped[last], row)
+		s.group = append(s.group, s.dropped[last])
+		s.dropped = s.dropped[:last]
+	} else {
+		s.group = append(s.group, r.save(row))
+	}
+	if s.needed > 0 && len(s.group) >= max(2*s.needed, minDroppingSort) {
+		sorted := r.sortRows(s.group, s.rowKeys)
+		s.group = append(s.group[:0], sorted[:s.needed]...)
+		s.dropped = sorted[s.needed:]
+		s.worst = s.group[s.needed-1]
+	}
+}
+
+// minDroppingSort is the least number of rows that are sorted in order to drop some.
+const minDroppingSort = 64
+
 func (s *sorter) next(r *Executor) bool {
+	if s.rowKeys == nil {
+		if s.start(r); r.halted {
+			return false
+		}
+	}
 	for len(s.sorted) == 0 && s.input != nil {
 		if s.isOut { // a join continues from the values that it has left in the slots
 			copy(r.row(s.Slots), s.group[0])
@@ -54,7 +108,7 @@ func (s *sorter) next(r *Executor) bool {
 		} else if order != nil && len(s.group) > 0 && !s.isInGroup(r, order) {
 			s.sortGroup(r)
 		}
-		s.group = append(s.group, r.save(r.row(s.Slots)))
+		s.add(r)
 	}
 	if len(s.sorted) == 0 || !r.tick() {
 		return false
@@ -100,11 +154,9 @@ func (s *sorter) isInGroup(r *Executor, order *plan.Order) bool {
 }
 
 func (s *sorter) sortGroup(r *Executor) {
-	keys := slices.Clone(s.Keys)
-	for i := range keys {
-		keys[i].Index -= s.Slots.Lo
-	}
-	s.sorted, s.group = r.sortRows(s.group, keys), s.group[:0]
+	s.sorted = r.sortRows(s.group, s.rowKeys)
+	s.group = s.group[:0]
+	s.worst = nil
 }
 
 // sortRows returns rows in the order of the keys. Equal rows keep their order. If the run is

@@ -51,11 +51,8 @@ func (r *Executor) startSubquery(q *bind.Query, reusesList bool) *subquery {
 		r.subqueries = make([]subquery, len(r.plan.Subplans))
 	}
 	s := &r.subqueries[q.ID]
-	current := s.input != nil
-	for i := 0; current && i < len(q.Outer); i++ {
-		current = s.outer[i] == r.slots[q.Outer[i]]
-	}
-	if !current {
+	if !r.hasSameOuter(q) {
+		r.countRun(q)
 		r.chargeMemory(-s.memory.rows, -s.memory.bytes)
 		rows := s.rows
 		*s = subquery{outer: s.outer[:0], input: r.reopen(s.input, r.plan.Subplans[q.ID]),
@@ -68,6 +65,16 @@ func (r *Executor) startSubquery(q *bind.Query, reusesList bool) *subquery {
 		}
 	}
 	return s
+}
+
+// hasSameOuter reports whether the latest execution of q is for the current values of the enclosing queries.
+func (r *Executor) hasSameOuter(q *bind.Query) bool {
+	s := &r.subqueries[q.ID]
+	isSame := s.input != nil
+	for i := 0; isSame && i < len(q.Outer); i++ {
+		isSame = s.outer[i] == r.slots[q.Outer[i]]
+	}
+	return isSame
 }
 
 // fill computes more rows: all, or until there are limit if that is positive.
@@ -116,6 +123,9 @@ func (c *cteScan) next(r *Executor) bool {
 func (r *Executor) evalSubquery(e *bind.Expr) types.Value {
 	limit := 0
 	if e.Op == bind.Exists {
+		if exists, isEvaluated := r.evalSemiJoin(e.Query); isEvaluated {
+			return types.OfBool(exists)
+		}
 		limit = 1
 	} else if e.Op == bind.Scalar {
 		// A second row is enough to detect the error.

@@ -210,7 +210,7 @@ func (w *walker) give(rd *reader, pairs []engine.Pair) bool {
 		rd.pairs = pairs[rd.skip(len(pairs)):]
 		return len(rd.pairs) > 0
 	}
-	isIndexOnly := w.returned >= minIndexOnlyEntries && rd.isCovered()
+	isIndexOnly := rd.isIndexOnly(w.returned)
 	w.given = pairs
 	if len(w.ties) > 0 {
 		w.given = slices.Concat(w.ties, pairs)

@@ -121,7 +121,7 @@ func TestRefusalEndsStatement(t *testing.T) {
 		"SELECT * FROM (SELECT generate_series(1, 3000) g ORDER BY 1) o, (VALUES (1), (2)) v": true,
 		"INSERT INTO t SELECT generate_series(5001, 8000)":                                    true,
 		"SELECT md5(repeat('x', 30000))":                                                      false,
-		"SELECT 1 FROM repeat('x', 30000) v GROUP BY v":                                       false,
+		"SELECT 1 FROM repeat('x', 30000) v GROUP BY v, 1 = 1":                                false,
 		"INSERT INTO u VALUES (repeat('x', 30000))":                                           false,
 		"ALTER TABLE t ADD m text DEFAULT repeat('x', 30000)":                                 false,
 		"UPDATE t SET v = repeat('x', 30000) WHERE id < 3":                                    false,

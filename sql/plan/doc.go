@@ -23,16 +23,23 @@
 // order of the strings (exec/query_walk_strings.go). Rows that the index leaves tied are sorted in groups.
 // A query that locks rows, under a LIMIT or an EXISTS, locks them one by one as they are read.
 //
+// A sort below a LIMIT keeps only the best rows (top-N sort). An aggregate whose result does not depend on the
+// order of its rows, such as count, takes them as an index has them, and removes duplicates with a hash table.
+//
 // # Joins and subqueries
 //
 // Two tables are joined in the order of FROM, unless reading the second first lets the matches in the
 // first be looked up. The same holds for the table of an EXISTS. Of more tables, those come first that a
 // condition filters or that give at most one row. A LEFT JOIN whose NULLs WHERE rejects is an inner join.
 //
-// If a condition narrows an index of the right table, the first 200 left
-// rows look up their matches; otherwise the right side is read into a hash table. Without an
-// equality the lookups go on, unless the right side has at most 100 rows. A correlated
-// subquery changes to a copy of its table once that is cheaper (exec/query_table_copy.go).
+// If a condition narrows an index of the right table, the first 200 left rows look up their matches;
+// otherwise the right side is read into a hash table. Without an equality the lookups go on, unless the
+// right side has at most 100 rows. Below an aggregate that ignores order, the hash table holds the left side
+// instead if that ends within 16,384 rows (exec/query_join_swap.go).
+//
+// An EXISTS or NOT EXISTS that is correlated by equalities runs for 200 outer rows, or for one if they narrow
+// no index. It then becomes a hash semi-join (exec/query_semijoin.go). Any other correlated subquery changes to
+// a copy of its table once that is cheaper (exec/query_table_copy.go).
 //
 // # Small and large tables
 //
@@ -46,12 +53,12 @@
 //
 // The reads of a secondary index also depend on how many entries they find:
 //
-//   - If 128 rows or more match in a secondary index, it also scans the table, and takes the rows from
-//     whichever of the two ends first. It scans for matches that lie close together (exec/query_sweep.go).
+//   - It gets 32 rows or more with a batched read (exec/query_batch.go).
+//   - If over half of a table's rows match, and at least 512, it scans the table (exec/query_selectivity.go).
 //   - A SELECT without locks that reads 32 entries or more of an index takes its rows from them,
 //     if they have all the columns that it needs (exec/query_index_only.go). These columns must be
-//     integers, text, booleans, UUIDs or dates.
-//   - When it reads a large index in order, it gets the rows in batches that grow from one.
+//     integers, text, booleans, UUIDs, dates or timestamps. After its first 128 rows, it does so for any number.
+//   - When it reads a large index in order, it gets only the rows that LIMIT still wants (exec/query_demand.go).
 //
 // # PostgreSQL and etcd
 //

@@ -270,8 +270,12 @@ func keyOrder(r *bind.Relation) (keys []bind.SortKey) {
 
 // sort returns the node for ORDER BY. If a scan may deliver its rows in part of that order, ties are
 // broken by its primary key, as they are in any other case.
-func sort(input Node, q *bind.Query, first *Scan) *Sort {
+func sort(input Node, q *bind.Query, first *Scan, limit *Limit) *Sort {
 	s := &Sort{Input: input, Slots: q.Range, Keys: slices.Clone(q.Order)}
+	// DISTINCT and a lock can discard sorted rows.
+	if q.Distinct == nil && q.Lock == nil {
+		s.Limit = repeatable(limit)
+	}
 	for i := range s.Keys {
 		s.Keys[i].Index = q.Out[s.Keys[i].Index]
 	}

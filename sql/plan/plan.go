@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/sql/bind"
+	"conclave/sql/internal/lazymap"
 	"conclave/sql/schema"
 )
 
@@ -15,6 +16,8 @@ type Plan struct {
 	*bind.Statement
 	Root     Node
 	Subplans []Node // by Query.ID; those of the planner's own subqueries follow
+	// SemiJoins has a second plan for some subqueries of EXISTS.
+	SemiJoins map[*bind.Query]*SemiJoin
 	// Scanned is one of the tables whose rows the statement searches, or nil if there is none.
 	Scanned *schema.Table
 }
@@ -38,6 +41,8 @@ type Scan struct {
 	// IsRepeated is set in a correlated subquery. The executor may then read a copy of the table, which
 	// is in the order of the primary key, in place of the index.
 	IsRepeated bool
+	// IsUnordered is set if the rows may come in any order, and all are needed.
+	IsUnordered bool
 }
 
 // Score is Access.Score, and 1 for alternatives.
@@ -99,7 +104,7 @@ type Filter struct {
 // runs Lookup, and for the others it uses a hash table of Right; without keys, only if Right has few
 // rows. If one of the two is nil, the other serves all rows.
 type Join struct {
-	Kind                string // INNER, LEFT or FULL
+	Kind                string // INNER, LEFT or FULL; the executor can turn LEFT into RIGHT
 	Left, Lookup, Right Node
 	LeftSlots           bind.Range
 	RightSlots          bind.Range
@@ -151,6 +156,8 @@ type Sort struct {
 	FollowsScan bool
 	// First is the table that is written first in a join, if the sort only restores its order.
 	First *bind.Relation
+	// Limit is set if only the first OFFSET + LIMIT rows are needed.
+	Limit *Limit
 }
 
 // Extremes passes the rows that decide several calls of min and max: those of Whole if they are few, and
@@ -194,6 +201,9 @@ func Build(st *bind.Statement, hasOneSnapshot bool) Plan {
 		pl.mayStopEarly = pl.uses[id].mayStopEarly || q.IsExistence
 		n := pl.query(q, pl.uses[id].terms...) // it can append to Subplans
 		p.Subplans[id] = n
+		if j := pl.semiJoin(q); j != nil {
+			lazymap.Set(&p.SemiJoins, q, j)
+		}
 	}
 	return p
 }
@@ -275,11 +285,7 @@ func (p planner) from(q *bind.Query, terms []*bind.Expr, limit *Limit) (n Node, 
 			inOrder = p.readFirstRows(q, first, false)
 		}
 	case hasLimit && inOrder && scan.Index == &scan.Table.Key:
-		// The scan evaluates LIMIT and OFFSET a second time.
-		isVolatile := q.Limit.IsVolatile() || (q.Offset != nil && q.Offset.IsVolatile())
-		if !isVolatile {
-			scan.Limit = limit
-		}
+		scan.Limit = repeatable(limit)
 	case (hasLimit || hasOuterLimit) && !locksJoin:
 		inOrder = p.readFirstRows(q, first, inOrder)
 		if other := p.swappedForOrder(q, n); other != nil {
@@ -291,11 +297,26 @@ func (p planner) from(q *bind.Query, terms []*bind.Expr, limit *Limit) (n Node, 
 	case acceptsAnyRow && q.Lock == nil:
 		first.readAnyRow()
 	}
+	if q.IsGrouped && !inOrder && ignoresOrder(q) && !q.IsVolatile() {
+		allowAnyOrder(n, q.From)
+	}
 	needsNoSort := inOrder || (q.Order == nil && !q.IsGrouped)
 	if (hasLimit || locksFirstRows) && needsNoSort {
 		stopEarly(n)
 	}
 	return n, inOrder
+}
+
+// repeatable returns limit if it has a count, and an operator below it can evaluate it a second time. Otherwise
+// it returns nil.
+func repeatable(limit *Limit) *Limit {
+	if limit == nil || limit.Count == nil {
+		return nil
+	}
+	if limit.Count.IsVolatile() || (limit.Offset != nil && limit.Offset.IsVolatile()) {
+		return nil
+	}
+	return limit
 }
 
 // query plans q, with further terms for its WHERE.
@@ -331,7 +352,7 @@ func (p planner) query(q *bind.Query, terms ...*bind.Expr) Node {
 	if n = project(n, q, func(i int) bool {
 		return slices.Contains(early, i)
 	}); q.Order != nil && !inOrder {
-		n = sort(n, q, first)
+		n = sort(n, q, first, limit)
 	}
 	if q.Distinct != nil {
 		d := &Distinct{Input: n}
@@ -357,14 +378,6 @@ func (p planner) query(q *bind.Query, terms ...*bind.Expr) Node {
 		}
 		return q.Lock != nil || !slices.Contains(early, i)
 	})
-}
-
-// ignoresOrder reports whether the order of the rows of FROM has no effect on q.
-func ignoresOrder(q *bind.Query) bool {
-	dependsOnOrder := func(a *bind.Aggregate) bool {
-		return !slices.Contains([]string{"count", "sum", "min", "max"}, a.Name) || a.Type.Kind.IsFloat()
-	}
-	return q.Lock == nil && (q.IsExistence || q.IsGrouped) && !slices.ContainsFunc(q.Aggregates, dependsOnOrder)
 }
 
 // expand adds the set-returning calls that run before grouping, or else the others.

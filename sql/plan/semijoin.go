@@ -7,6 +7,62 @@ import (
 	"conclave/sql/parse"
 )
 
+// SemiJoin answers a correlated EXISTS, or NOT EXISTS, from a hash table of the values that InnerKeys have
+// in the rows of Scan. The subquery has a row exactly if the values of OuterKeys are among them.
+type SemiJoin struct {
+	Scan                 *Scan
+	InnerKeys, OuterKeys []*bind.Expr
+	// HasLookups is set if the outer row narrows an index, so that a run of the subquery reads less than Scan.
+	HasLookups bool
+}
+
+// semiJoin returns the semi-join for the subquery of an EXISTS, or nil. The subquery must read one table, and
+// only its equalities may depend on the outer row.
+func (p planner) semiJoin(q *bind.Query) *SemiJoin {
+	if !q.IsExistence || q.Outer == nil || q.From == nil || q.From.Table == nil {
+		return nil
+	}
+	changesRowCount := q.IsGrouped || q.SetCalls != nil || q.Offset != nil || (q.Limit != nil && !isValue(q.Limit))
+	terms := bind.Terms(nil, q.Where)
+	if changesRowCount || q.Lock != nil || q.IsVolatile() || slices.ContainsFunc(terms, hasSubquery) {
+		return nil
+	}
+	readsOuter := func(e *bind.Expr) bool { return readsOuterRow(q, e) }
+	correlated, own := partition(terms, readsOuter)
+	j := new(SemiJoin)
+	for _, term := range correlated {
+		if term.Op != bind.Compare || term.Cmp != parse.Eq {
+			return nil
+		}
+		inner, outer := term.Args[0], term.Args[1]
+		if readsOuter(inner) {
+			inner, outer = outer, inner
+		}
+		// The subquery evaluates the outer side only if its table has a row, so that side must not fail.
+		if readsOuter(inner) || !isColumnOrWidened(outer) {
+			return nil
+		}
+		j.InnerKeys = append(j.InnerKeys, inner)
+		j.OuterKeys = append(j.OuterKeys, outer)
+	}
+	if correlated == nil {
+		return nil
+	}
+	j.Scan = p.scan(q.From, own)
+	j.HasLookups = p.scan(q.From, terms).Score() > j.Scan.Score()
+	return j
+}
+
+// isColumnOrWidened reports whether e is a column, perhaps with an implicit cast.
+func isColumnOrWidened(e *bind.Expr) bool {
+	return e.Op == bind.Slot || (e.Op == bind.Cast && !e.Explicit && e.Args[0].Op == bind.Slot)
+}
+
+// readsOuterRow reports whether an expression of a subquery reads a row of an enclosing query.
+func readsOuterRow(q *bind.Query, e *bind.Expr) bool {
+	return slices.ContainsFunc(q.Outer, func(slot int) bool { return e.Reads(bind.Range{Lo: slot, Hi: slot + 1}) })
+}
+
 // accessByExists returns an access to r for a term like EXISTS (SELECT FROM b WHERE b.r = r.id AND
 // b.name = 'x'), if indexes fit on both sides. It finds the rows of b first, as for r.id IN (SELECT ...).
 func (p planner) accessByExists(r *bind.Relation, e *bind.Expr) (a Access, ok bool) {
@@ -18,9 +74,7 @@ func (p planner) accessByExists(r *bind.Relation, e *bind.Expr) (a Access, ok bo
 	if !readsOneTable || q.IsGrouped || q.IsVolatile() {
 		return a, false
 	}
-	correlated, own := partition(bind.Terms(nil, q.Where), func(term *bind.Expr) bool {
-		return slices.ContainsFunc(q.Outer, func(slot int) bool { return term.Reads(bind.Range{Lo: slot, Hi: slot + 1}) })
-	})
+	correlated, own := partition(bind.Terms(nil, q.Where), func(term *bind.Expr) bool { return readsOuterRow(q, term) })
 	inner := p.scan(q.From, own)
 	i := slices.IndexFunc(correlated, func(term *bind.Expr) bool {
 		isEquality := term.Op == bind.Compare && term.Cmp == parse.Eq

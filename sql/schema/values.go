@@ -103,8 +103,8 @@ var needsNoEscape = func() (all [256]bool) {
 // cutQuoted returns the text in the quotes at the start of s, and the rest. An unclosed quote stays in
 // the rest.
 func cutQuoted(s string) (text, rest string) {
-	if end := 1 + unescapedLength(s[1:]); end < len(s) && s[end] == '"' {
-		return s[1:end], s[end+1:]
+	if n := strings.IndexByte(s[1:], '"'); n >= 0 && strings.IndexByte(s[1:1+n], '\\') < 0 {
+		return s[1 : 1+n], s[n+2:]
 	}
 	quoted, _ := strconv.QuotedPrefix(s)
 	text, _ = strconv.Unquote(quoted)

@@ -35,8 +35,20 @@ func cutISODate(s string) (days int64, rest string, ok bool) {
 		return 0, "", false
 	}
 	const shortestMonth = 28
-	t := time.Date(int(year), time.Month(month), int(day), 0, 0, 0, 0, time.UTC)
-	return OfTime(t).N / Day, s[len(time.DateOnly):], day <= shortestMonth || t.Day() == int(day)
+	days = daysTo(year, month) + day - 1
+	isInMonth := day <= shortestMonth || days < daysTo(year+month/12, month%12+1)
+	return days, s[len(time.DateOnly):], isInMonth
+}
+
+// daysTo returns the days from 2000-01-01 to the first day of a month, in a year from 1 on.
+func daysTo(year, month int64) int64 {
+	// Count years from March, so that a leap day ends its year. Five months then have 153 days.
+	if month < 3 {
+		year--
+		month += 12
+	}
+	const from1MarchOfYear0 = 730_425
+	return 365*year + year/4 - year/100 + year/400 + (153*(month-3)+2)/5 - from1MarchOfYear0
 }
 
 // cutISOClock reads hh:mm:ss and up to six fractional digits at the start of s.

@@ -192,10 +192,21 @@ func compareDecimals(a, b string) int {
 	case negativeB:
 		return 1
 	}
-	wholeA, _, _ := strings.Cut(a, ".")
-	wholeB, _, _ := strings.Cut(b, ".")
-	return cmp.Or(cmp.Compare(len(wholeA), len(wholeB)),
-		strings.Compare(trimZeros(a), trimZeros(b)))
+	if order := cmp.Compare(wholeDigits(a), wholeDigits(b)); order != 0 {
+		return order
+	}
+	if len(a) != len(b) {
+		a, b = trimZeros(a), trimZeros(b)
+	}
+	return strings.Compare(a, b)
+}
+
+// wholeDigits returns the number of digits before the point.
+func wholeDigits(s string) (n int) {
+	for n < len(s) && s[n] != '.' {
+		n++
+	}
+	return n
 }
 
 // IntOp applies one of + - * / % to two integers. The result must fit in kind.

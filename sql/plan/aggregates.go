@@ -1,0 +1,33 @@
+package plan
+
+import (
+	"slices"
+
+	"conclave/sql/bind"
+	"conclave/sql/types"
+)
+
+// ignoresOrder reports whether the order of the rows of FROM has no effect on q.
+func ignoresOrder(q *bind.Query) bool {
+	if q.Lock != nil || slices.ContainsFunc(q.Aggregates, (*bind.Aggregate).DependsOnOrder) {
+		return false
+	}
+	// A group shows the values of its first row.
+	hasSeveralTexts := func(key *bind.Expr) bool { return types.HasSeveralTexts(key.Type.Scalar().Kind.Class()) }
+	return q.IsExistence || (q.IsGrouped && !slices.ContainsFunc(q.GroupBy, hasSeveralTexts))
+}
+
+// allowAnyOrder sets IsUnordered in the scan that n reads first and in its candidates, unless they read in an
+// Order. n has the rows of from.
+func allowAnyOrder(n Node, from *bind.Relation) {
+	if f, isFilter := n.(*Filter); isFilter {
+		n = f.Input
+	}
+	s := leftmostScan(n)
+	if s == nil || !isInFrom(from, s.Relation) {
+		return
+	}
+	for _, c := range append(slices.Clip(s.Candidates), s) {
+		c.IsUnordered = c.Order == nil
+	}
+}
