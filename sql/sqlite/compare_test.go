@@ -106,11 +106,20 @@ func formatResult(r session.Result, coverage map[string]int) (text string) {
 			case kind == result.Decimal:
 				v, _ = strconv.ParseFloat(cell.S, 64)
 			}
-			text += fmt.Sprintf("%#v ", v)
+			text += formatValue(v)
 		}
 		text += "\n"
 	}
 	return text
+}
+
+// formatValue formats a cell. SQLite's AVG is a double, and conclave's a rounded decimal, so only the 15 digits that
+// a double guarantees are comparable.
+func formatValue(v any) string {
+	if f, isFloat := v.(float64); isFloat {
+		return fmt.Sprintf("%.15g ", f)
+	}
+	return fmt.Sprintf("%#v ", v)
 }
 
 func querySQLite(db *sql.DB, statement string) (text string) {
@@ -140,7 +149,7 @@ func querySQLite(db *sql.DB, statement string) (text string) {
 			return err.Error()
 		}
 		for _, v := range values {
-			text += fmt.Sprintf("%#v ", v)
+			text += formatValue(v)
 		}
 		text += "\n"
 	}
