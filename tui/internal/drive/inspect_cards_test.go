@@ -151,6 +151,7 @@ func (k *cardInspection) checkState() {
 	k.equal("the unreachable nodes", k.card.Unreachable, unreachable)
 	k.equal("the armed crash points", k.got.Armed, k.node.Armed)
 	k.equal("will vote no", k.card.WillVoteNo, k.c.Tooling().HasNoVote(name))
+	k.equal("the reason of the no vote", k.card.NoVoteReason, k.c.Tooling().NoVoteReason(name))
 	k.equal("is draining", k.got.Draining, !isOneOf(name, k.c.ActiveNodes()...))
 }
 

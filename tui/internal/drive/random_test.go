@@ -182,9 +182,9 @@ func TestScenesAgreeWithTheEngine(t *testing.T) {
 	}
 }
 
-// These fields need a script or a server, or are set by package tui.
+// These fields need a script or a server or named nodes, or are set by package tui.
 var fieldsOfOtherTests = strings.Fields(`
-	Scene.Traffic Scene.Script Scene.Waits Scene.OffScript Scene.Offered
+	Scene.Traffic Scene.Script Scene.Waits Scene.OffScript Scene.Offered Scene.Names
 	Step.Number Step.Count Step.Next Step.IsRunning Step.Marks
 	WaitGraph.IsPrecedence Facts.IsCaptionOfAccount Facts.HasPromptResults
 	Facts.ErrorLine Facts.StopAdvice Facts.LacksCaptions Facts.Hint Facts.AdvisedCluster`)
