@@ -217,7 +217,7 @@ func (s *scan) start(r *Executor) {
 		s.applyDemand(r)
 	}
 	s.considerTable(r)
-	if in.index != &t.Key && in.isCovered() && s.hasOnlyMatches() {
+	if in.index != &t.Key && in.selectivity == nil && in.isCovered() && s.hasOnlyMatches() {
 		s.needsFilter = false
 	}
 }

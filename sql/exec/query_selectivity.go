@@ -17,20 +17,20 @@ import (
 //
 // The count reads no row, and gives up where it would have to wait.
 
-// firstEntryQuota is the number of matches below which nothing is counted.
-const firstEntryQuota = 512
+// entriesPerTurn is the number of matches after which the count of the other entries catches up.
+const entriesPerTurn = 512
 
 // selectivity is the progress of the choice between a secondary index and its table.
 type selectivity struct {
 	spans           []schema.Span // those of the reader; nil once outside has the gaps between them
 	inside, outside spanCursor
 	entries         []string // what inside has read
-	// quota is the number of entries of inside at which outside next catches up. It then doubles.
+	// quota is the number of entries of inside at which outside next catches up.
 	quota int
 
 	isWaiting  bool // a scan is queued
 	isCounting bool // that scan is of outside
-	hasQuit    bool // the count has met an uncommitted write
+	hasQuit    bool // the count has met an uncommitted write, or is needless
 }
 
 // spanCursor reads some spans in order, a page at a time.
@@ -59,14 +59,15 @@ func (c *spanCursor) advance(page []engine.Pair) {
 // considerTable lets a scan of a secondary index change to the table, if that has no effect but on its speed.
 func (s *scan) considerTable(r *Executor) {
 	in, t := &s.reader, s.Table
-	mayGetManyRows := in.index != &t.Key && !s.IsPointLookup() && !t.ByColumn && !in.isCovered()
+	mayBeLarge := in.index != &t.Key && !s.IsPointLookup() && !t.ByColumn
 	// A statement that writes or locks spends its time on that, and must lock no other rows.
 	onlyReads := r.Reads() && !r.Locks() && !r.Txn.Options.Locking
-	if !mayGetManyRows || !onlyReads || r.Catalog.Shared || r.Inspects() {
+	if !mayBeLarge || !onlyReads || r.Catalog.Shared || r.Inspects() {
 		return
 	}
-	if !slices.ContainsFunc(s.Filter, (*bind.Expr).IsVolatile) {
-		in.selectivity = &selectivity{spans: in.spans, inside: spanCursor{spans: in.spans}, quota: firstEntryQuota}
+	needsOnlyEntries := in.isUnordered && in.isCovered()
+	if !needsOnlyEntries && !slices.ContainsFunc(s.Filter, (*bind.Expr).IsVolatile) {
+		in.selectivity = &selectivity{spans: in.spans, inside: spanCursor{spans: in.spans}, quota: entriesPerTurn}
 		in.spans = nil
 	}
 }
@@ -75,10 +76,12 @@ func (s *scan) considerTable(r *Executor) {
 func (s *selectivity) choose(r *Executor, rd *reader) bool {
 	s.receive(r, rd)
 	hasQuota := s.inside.numRead >= s.quota
-	mustCount := hasQuota && !s.hasQuit && s.outside.numRead < s.inside.numRead
-	if mustCount && s.spans != nil {
+	if hasQuota && s.spans != nil {
 		s.outside.spans, s.spans = gapsBetween(s.spans, schema.PrefixSpan(rd.index.Prefix())), nil
+		// Entries that have all the columns, and need no sort, are as fast as the table.
+		s.hasQuit = rd.isCovered() && isInRowOrder(rd.index, s.entries)
 	}
+	mustCount := hasQuota && !s.hasQuit && s.outside.numRead < s.inside.numRead
 	switch {
 	case mustCount && len(s.outside.spans) == 0:
 		rd.selectivity, rd.isExact = nil, false
@@ -96,10 +99,10 @@ func (s *selectivity) choose(r *Executor, rd *reader) bool {
 		rd.setEntries(s.entries)
 	default:
 		if hasQuota {
-			s.quota = 2 * s.inside.numRead
+			s.quota = s.inside.numRead + entriesPerTurn
 		}
 		if r.Env.IsClient { // a script reads each span with one plain scan
-			s.inside.limit = min(s.quota-s.inside.numRead, maxPageSize)
+			s.inside.limit = s.quota - s.inside.numRead
 		}
 		op := rd.readOp(r, s.inside.rest())
 		op.Limit = s.inside.limit

@@ -121,7 +121,43 @@ func TestRangesOfALargerTable(t *testing.T) {
 	}
 }
 
-// Matches that lie together in the table are scanned for, wherever they are, and isolated ones are not.
+// The table is scanned if most of its rows match, wherever they lie. The entries that are counted for that choice
+// must not make the statement wait.
+func TestChoiceOfTheTable(t *testing.T) {
+	t.Parallel()
+	s, _ := newRangeStore(t, rand.New(rand.NewPCG(7, 8)), 1)
+	s.sortedKeys = nil
+	s.run(`CREATE TABLE c (id int PRIMARY KEY, n int, m int, v int); CREATE INDEX ON c (n); CREATE INDEX ON c (m);
+		INSERT INTO c SELECT g, g, g * 7 % 4001, -g FROM generate_series(1, 4000) g`)
+	s.sortedKeys = slices.Sorted(maps.Keys(s.values))
+	scansTable := func(query string) bool {
+		s.compareWithFullScans(query)
+		return slices.ContainsFunc(s.log, func(op string) bool { return strings.HasPrefix(op, "SCAN c/..c0") })
+	}
+	for query, want := range map[string]bool{
+		"SELECT v FROM {c} c WHERE n > 200": true, "SELECT v FROM {c} c WHERE n < 3000": true,
+		"SELECT v FROM {c} c WHERE n > 2200": false, "SELECT v FROM {c} c WHERE m BETWEEN 100 AND 3900": true,
+		"SELECT v FROM {c} c WHERE m < 1800": false,
+		// The entries have all the columns, and only those of m need a sort.
+		"SELECT id FROM {c} c WHERE n > 200": false, "SELECT id FROM {c} c WHERE m > 200": true,
+		"SELECT sum(id) FROM {c} c WHERE m > 200": false,
+	} {
+		if got := scansTable(query); got != want {
+			t.Errorf("%s scans the table: %t", query, got)
+		}
+	}
+	s.fail = func(op *engine.Op) error {
+		if op.IfLocked == engine.NoWait {
+			return &engine.Error{Kind: engine.ErrLocked, Key: op.Key}
+		}
+		return nil
+	}
+	if scansTable("SELECT v FROM {c} c WHERE n > 200") {
+		t.Error("the table is scanned, although the other entries could not be counted")
+	}
+}
+
+// A few matches cost little, whether they lie together in the table or not.
 func TestClusteredRanges(t *testing.T) {
 	t.Parallel()
 	s, _ := newRangeStore(t, rand.New(rand.NewPCG(7, 8)), 1)
