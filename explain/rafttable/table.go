@@ -91,16 +91,17 @@ func (t *Table) Lines(width int) []Line {
 
 // Column widths.
 const (
-	nodeWidth   = 4
-	roleWidth   = len(view.RolePreCandidate) + 1
-	matchWidth  = len("2 votes")
-	barWidth    = 8
-	timerWidth  = barWidth + len(" 300ms cut off")
-	minLogWidth = 16
+	minNodeWidth = 4
+	roleWidth    = len(view.RolePreCandidate) + 1
+	matchWidth   = len("2 votes")
+	barWidth     = 8
+	timerWidth   = barWidth + len(" 300ms cut off")
+	minLogWidth  = 16
 )
 
 // grid is the position of the log on a line, and the part of it that is shown.
 type grid struct {
+	node        int    // the width of the column of nodes
 	left, cell  int    // the first column, and the width of an entry with its space
 	right       int    // the first column after the log
 	first, last uint64 // indexes
@@ -108,10 +109,12 @@ type grid struct {
 }
 
 func (t *Table) gridFor(width int) grid {
-	g := grid{left: nodeWidth + roleWidth + len(fmt.Sprint("term ", t.Term, " ")), last: 1}
+	g := grid{node: minNodeWidth, last: 1}
 	for i := range t.Replicas {
+		g.node = max(g.node, phrase.Width(t.Replicas[i].Node+" "))
 		g.last = max(g.last, t.Replicas[i].LastIndex())
 	}
+	g.left = g.node + roleWidth + len(fmt.Sprint("term ", t.Term, " "))
 	g.cell = max(len(fmt.Sprint(t.Term))+3, len(fmt.Sprint(g.last))+2)
 	available := width - g.left - matchWidth - 2 - timerWidth
 	switch g.bar = barWidth; {
@@ -171,7 +174,8 @@ func (t *Table) roleOf(r *view.RaftReplica) string {
 
 func (t *Table) row(g grid, r *view.RaftReplica) Line {
 	l := Line{Node: r.Node, Changed: t.hasChanged(r)}
-	l.add(cells.Plain, fmt.Sprintf("%-*s", nodeWidth, r.Node))
+	l.add(cells.Plain, r.Node)
+	l.padTo(g.node)
 	role, tone := t.roleOf(r), RoleTones[r.Role]
 	if role == roleStaleLeader {
 		tone = cells.Doubt

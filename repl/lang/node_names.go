@@ -46,11 +46,16 @@ func isKeywordAtNode(word string) bool {
 	hasWord := func(r *Row) bool { return foldIn(word, r.Options()) }
 	for _, keyword := range Keywords() {
 		rows := byWord[keyword]
-		if slices.ContainsFunc(rows, (*Row).takesNode) && slices.ContainsFunc(rows, hasWord) {
+		if !slices.ContainsFunc(rows, (*Row).takesNode) {
+			continue
+		}
+		followsKeyword := func(s spelling) bool { return foldIn(word, s.words[1:]) }
+		if slices.ContainsFunc(rows, hasWord) || slices.ContainsFunc(spellings[keyword], followsKeyword) {
 			return true
 		}
 	}
-	return false
+	// The options of BEGIN in other dialects can follow ON.
+	return slices.ContainsFunc(spellings[upper(word)], func(s spelling) bool { return s.where == inOptions })
 }
 
 // takesNode reports whether the statement has a node among its arguments.
@@ -66,7 +71,7 @@ func (e *element) isNode() bool { return e.kind != nil && e.kind.description == 
 
 // checkNewName returns why a node cannot be called name if other nodes are called taken, or "".
 func checkNewName(name string, taken []string) (problem string) {
-	if slices.ContainsFunc(taken, func(other string) bool { return strings.EqualFold(other, name) }) {
+	if name != "" && slices.ContainsFunc(taken, func(other string) bool { return strings.EqualFold(other, name) }) {
 		return "two nodes are called " + clip(name) + ", if case is ignored: give each its own name"
 	}
 	return checkNodeName(name)

@@ -290,28 +290,38 @@ func isInDoubt(n *scene.Node) bool {
 	return slices.ContainsFunc(n.Roles, func(r scene.Role) bool { return r.InDoubt })
 }
 
-// nameOf returns a node's name with a space on each side, or with brackets if it is selected.
-func (p *painter) nameOf(n *scene.Node) span {
-	if p.isSelected(n) {
-		return span{"[" + n.Name + "]", style.Accent}
+// nameOf returns a node's name with a space on each side, or with brackets if it is selected. It cuts a chosen
+// name so that the result fits in w cells.
+func (p *painter) nameOf(n *scene.Node, w int) span {
+	name, room := n.Name, w-len("[]")
+	if _, isChosen := p.s.Names.Lookup(name); isChosen {
+		name = phrase.Cut(name, max(room, 1))
 	}
-	return span{" " + n.Name + " ", style.Strong}
+	if p.isSelected(n) {
+		return span{"[" + name + "]", style.Accent}
+	}
+	return span{" " + name + " ", style.Strong}
 }
 
 // drawCardTitle draws the node's name, Raft role, keys and state on the top border. Once the voting
 // has begun, the subject's coordinator says so in place of its keys.
 func (p *painter) drawCardTitle(a canvas.Area, c *card) {
 	n := c.node
-	state, name := p.stateLabel(n), p.nameOf(n)
+	state := p.stateLabel(n)
 	right := a.W - cornerWidth
 	// A narrow card needs every cell, so its state reaches the corner.
 	if !c.isWide {
 		right++
 	}
+	// The state matters more than the end of the name.
+	name := p.nameOf(n, right-cornerWidth-phrase.Width(state.Text))
 	x := a.Put(cornerWidth, 0, name.Text, name.Ink)
 	firstWord, _, _ := strings.Cut(state.Text, " ")
 	stateText := longestFit(right-x, padded(state.Text), state.Text, padded(firstWord))
 	end := a.PutRight(right, 0, stateText, state.Ink)
+	if !strings.HasPrefix(stateText, " ") {
+		end-- // the space after a title must not replace the first letter
+	}
 	role := p.raftRole(n)
 	showsRole := role.Text != "" && x+phrase.Width(role.Text) <= end
 	if showsRole {

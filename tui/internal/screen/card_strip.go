@@ -91,7 +91,7 @@ func (p *painter) drawNodeStrip() {
 // stripItem returns a node's name, its state and its entries within limits. It gives up once that
 // is wider than room. An ellipsis stands for the keys and the locks that it omits.
 func (p *painter) stripItem(c *card, limits stripLimits, room int) spans {
-	item := spans{p.nameOf(c.node)}
+	item := spans{p.nameOf(c.node, p.c.W)}
 	state := p.stateLabel(c.node)
 	hasRoomForPhase := limits[phasePart] != noEntries
 	// "up" is worth its room only if the node has no phase to show, or if all its keys fit too.

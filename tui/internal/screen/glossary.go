@@ -45,7 +45,8 @@ var placeholders = []string{
 	// The ellipses of "1…5" and "… 5 more" do not match.
 	"<ellipsis>", `[^\d\s]…|\d…\D| …\s\D`,
 	// A card's title has a key range: "n1 keys < j", "[n2] j–r" or "n2 j ≤".
-	"<key range>", `\bn\d+\]? +(leads |led )?(keys )?(< |≥ |>= |\S+–|\S+ ≤|\S+ <=)`,
+	// The keys follow a default name, or any name in the corner of a card.
+	"<key range>", `(\bn\d+|[╭╔┌][─═╌][ \[][^ \]]+)\]? +(leads |led )?(keys )?(< |≥ |>= |\S+–|\S+ ≤|\S+ <=)`,
 	// What follows is in the first row.
 	"<header>", `\A.*`,
 	"<below header>", `\n.*`,

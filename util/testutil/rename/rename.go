@@ -13,11 +13,11 @@ import (
 	"github.com/rogpeppe/go-internal/diff"
 )
 
-// names has the names of n1 to n9.
-var names = strings.Fields("Zq Yq Xq Wq Vq Uq Tq Sq Rq")
+// Names has the names of n1 to n9.
+var Names = strings.Fields("Zq Yq Xq Wq Vq Uq Tq Sq Rq")
 
 // Default has the names of the three nodes of a cluster that no CLUSTER has created.
-var Default = names[:3:3]
+var Default = Names[:3:3]
 
 var (
 	numbered    = regexp.MustCompile(`\bn[1-9]\b`)
@@ -35,10 +35,10 @@ var (
 func Script(src string) (renamed string, numNamed int) {
 	var text strings.Builder
 	size := len(Default)
-	numNamed = len(names)
+	numNamed = len(Names)
 	for line := range strings.Lines(src) {
 		if prose.MatchString(line) {
-			text.WriteString(Text(line, len(names)))
+			text.WriteString(Text(line, len(Names)))
 			continue
 		}
 		if otherSyntax.MatchString(line) {
@@ -59,29 +59,29 @@ func nameCluster(st string) (renamed string, size int) {
 	if list := sites.FindString(st); list != "" {
 		list, _, _ = strings.Cut(list, "=>")
 		groups := strings.Split(strings.TrimPrefix(list, "SITES "), "| ")
-		if len(groups) >= len(names) {
+		if len(groups) >= len(Names) {
 			return st, 0
 		}
 		for i := range groups {
-			groups[i] = names[i+1] + ": " + groups[i]
+			groups[i] = Names[i+1] + ": " + groups[i]
 		}
-		return strings.Replace(st, list, "SITES "+names[0]+": | "+strings.Join(groups, "| "), 1), 1 + len(groups)
+		return strings.Replace(st, list, "SITES "+Names[0]+": | "+strings.Join(groups, "| "), 1), 1 + len(groups)
 	}
 	if !numNodes.MatchString(st) {
 		st = strings.Replace(st, "CLUSTER", "CLUSTER NODES 3", 1)
 	}
 	size, _ = strconv.Atoi(numNodes.FindStringSubmatch(st)[1])
-	if size == 0 || size > len(names) {
+	if size == 0 || size > len(Names) {
 		return st, 0
 	}
-	return numNodes.ReplaceAllString(st, "NODES "+strings.Join(names[:size], " ")), size
+	return numNodes.ReplaceAllString(st, "NODES "+strings.Join(Names[:size], " ")), size
 }
 
 // Text returns text with names in place of the first numNamed of n1, n2 and so on.
 func Text(text string, numNamed int) string {
 	return numbered.ReplaceAllStringFunc(text, func(node string) string {
 		if i := int(node[1] - '1'); i < numNamed {
-			return names[i]
+			return Names[i]
 		}
 		return node
 	})
