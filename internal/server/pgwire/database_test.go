@@ -225,6 +225,8 @@ func TestRecordedAccesses(t *testing.T) {
 		row: "read key", row + " FOR SHARE": "read", row + " FOR UPDATE": "write key",
 		"SELECT 1 FROM accounts": "read span", "INSERT INTO t DEFAULT VALUES": "write key",
 		"SELECT nextval('t_id_seq')": "none", "SELECT 1": "none",
+		"SELECT 1 FROM accounts WHERE id IN (SELECT generate_series(1, 40))": "read key",
+		"SELECT 1 FROM accounts ORDER BY id DESC LIMIT 1":                    "read span",
 	} {
 		c.run(sql)
 		var kinds []string
