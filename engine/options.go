@@ -54,8 +54,8 @@ type Options struct {
 	// Replicas is the size of each range's Raft group. It must be odd and at most Nodes; 0 means 1.
 	Replicas int
 
-	// Names gives nodes other names than n1, n2 and so on. The cluster returns those names, and
-	// accepts both. It excludes Dir.
+	// Names gives nodes other names than n1, n2 and so on: "order store delivery". The cluster
+	// returns those names, and accepts both. It excludes Dir.
 	Names nodename.Table
 
 	Settings Settings

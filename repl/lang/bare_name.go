@@ -10,7 +10,8 @@ import (
 func (p *Parser) bareName(st Stmt, toks []token) *BareName {
 	for i := 1; i < len(toks); i++ {
 		t := &toks[i]
-		if t.kind == kWord && (isPrintedName(t.text) || isNodeName(t.text, p.names.current)) && slices.Contains(lookedUp(st), t.text) {
+		isName := isPrintedName(t.text) || isNodeName(t.text, p.names.current)
+		if t.kind == kWord && isName && slices.Contains(lookedUp(st), t.text) {
 			isQuoted := func(other token) bool { return other.kind == kQuoted && other.text == t.text }
 			if !slices.ContainsFunc(toks, isQuoted) { // in LEAD "n1" ON n1, t is the node
 				return &BareName{Word: t.text, IsTyped: p.Typed}

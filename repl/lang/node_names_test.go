@@ -88,7 +88,7 @@ func TestEveryAllowedNameIsUnambiguous(t *testing.T) {
 }
 
 func TestBind(t *testing.T) {
-	const none, paris, swapped = nodename.Table(""), nodename.Table("hq Paris "), nodename.Table("Paris hq ")
+	const none, paris, swapped = nodename.Table(""), nodename.Table("hq Paris"), nodename.Table("Paris hq")
 	for _, c := range []struct {
 		line            string
 		parsedFor, runs nodename.Table

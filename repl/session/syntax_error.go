@@ -129,7 +129,7 @@ func (s *Sessions) correctLine(line []lang.Statement) *warning.Fix {
 		}
 		c := s.clients.findOrIdle(st.Session)
 		_, meant := s.fitGuess(c, bad.Err)
-		stmts, _ := lang.ParseLine(meant.text, 1)
+		stmts, _ := lang.ParseLineFor(meant.text, 1, s.names())
 		if len(stmts) == 0 {
 			return nil
 		}

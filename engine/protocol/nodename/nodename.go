@@ -19,18 +19,15 @@ import (
 	"strings"
 )
 
-// Table has the names that were chosen for the nodes of one cluster, each followed by a space. The
-// zero value has none. A table is a string so that it is immutable, and can be compared with ==.
+// Table has the names that were chosen for the nodes of one cluster, with one space between each
+// two: "order store delivery". The zero value has none. A table is a string so that it is
+// immutable, and can be compared with ==.
 type Table string
 
 // New returns the table in which names[0] is the name of node 1, and so on. An empty name leaves a
 // node unnamed. The names must be distinct in any case, contain no space, and not look like n2.
 func New(names ...string) Table {
-	list := strings.TrimRight(strings.Join(names, " "), " ")
-	if list == "" {
-		return ""
-	}
-	return Table(list + " ")
+	return Table(strings.TrimRight(strings.Join(names, " "), " "))
 }
 
 // Name returns the name of a node.
@@ -67,7 +64,13 @@ func (t Table) Chosen(number int) string {
 }
 
 // Len returns the highest number of a node that has a chosen name, or 0.
-func (t Table) Len() int { return strings.Count(string(t), " ") }
+func (t Table) Len() int {
+	list := strings.TrimRight(string(t), " ")
+	if list == "" {
+		return 0
+	}
+	return strings.Count(list, " ") + 1
+}
 
 // Lookup returns the number of the node whose chosen name is word, in any case.
 func (t Table) Lookup(word string) (number int, isChosen bool) {

@@ -111,7 +111,8 @@ func (in *Inspector) Versions(call *stmt.Call, st lang.Versions) *result.Error {
 
 // Wal lists write-ahead log records.
 func (in *Inspector) Wal(call *stmt.Call, st lang.Wal) *result.Error {
-	views, err := in.Cluster.Records(stmt.OptionalNode(st.HasNode, st.Node, in.Cluster.Tooling().Names()), rowLimit(st.HasN, st.N))
+	node := stmt.OptionalNode(st.HasNode, st.Node, in.Cluster.Tooling().Names())
+	views, err := in.Cluster.Records(node, rowLimit(st.HasN, st.N))
 	if err != nil {
 		return errs.From(err)
 	}
