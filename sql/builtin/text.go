@@ -505,9 +505,22 @@ func regexpReplace(c *Context, a []value) (value, *sqlerr.Error) {
 	return text(string(b) + s[at:])
 }
 
+// isPlainPattern reports whether a part of a LIKE pattern has no special character.
+func isPlainPattern(s string) bool {
+	for i := range len(s) {
+		if s[i] == '%' || s[i] == '_' || s[i] == '\\' {
+			return false
+		}
+	}
+	return true
+}
+
 // like matches text against a LIKE pattern: % matches any sequence, _ one character, and \ escapes
 // the next character. After a mismatch it backtracks only to the last %, which is sufficient.
 func (c *Context) like(text, pattern string) (bool, *sqlerr.Error) {
+	if n := len(pattern); n > 2 && pattern[0] == '%' && pattern[n-1] == '%' && isPlainPattern(pattern[1:n-1]) {
+		return strings.Contains(text, pattern[1:n-1]), nil
+	}
 	t, p, backT, backP := 0, 0, 0, -1
 	for t < len(text) || p < len(pattern) {
 		if p < len(pattern) && pattern[p] == '%' {

@@ -35,6 +35,9 @@ type evalState struct {
 	sets   map[*bind.Expr]*valueSet
 	// semiJoins has the semi-joins whose subqueries have run, by the tables that they read.
 	semiJoins map[*bind.Relation]*semiJoin
+	// outerScan is the scan that has returned a row most recently, apart from those of correlated subqueries.
+	// It is set only if the plan has semi-joins.
+	outerScan *scan
 	// relocked has the tables on the right side of a join whose rows are read again under a lock.
 	relocked map[*bind.Relation]*lockCandidates
 	// resolved has the results of scan.subqueryTerms.

@@ -1,7 +1,6 @@
 package exec
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -151,11 +150,11 @@ func (x *explainer) walk(n plan.Node, lockNode *plan.Lock) {
 }
 
 func (x *explainer) describeSemiJoin(n *plan.SemiJoin) {
-	after := "the first outer row"
+	outerRows := "several"
 	if n.HasLookups {
-		after = fmt.Sprint(maxLookups, " outer rows")
+		outerRows = "many"
 	}
-	x.addSentence("After %s, the table is read once into a hash table instead (a semi-join).", after)
+	x.addSentence("For %s outer rows, the table is read into a hash table instead (a semi-join).", outerRows)
 }
 
 func (x *explainer) addJoin(n *plan.Join) {
@@ -164,7 +163,7 @@ func (x *explainer) addJoin(n *plan.Join) {
 		x.walk(n.Lookup, nil)
 		x.addSentence("That is a lookup join: it is done for each row on the left.")
 		if n.LeftKeys != nil {
-			x.addSentence("With more than %d of them, the right side is read into a hash table instead.",
+			x.addSentence("With more than %d of them, the right side may be read into a hash table instead.",
 				maxLookups)
 		}
 	case n.LeftKeys != nil:

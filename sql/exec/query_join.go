@@ -8,9 +8,14 @@ import (
 	"conclave/sql/types"
 )
 
-// maxLookups is the number of left rows for which a join looks up an index. For any further rows it
-// reads the whole right side into a hash table.
-const maxLookups = 200
+const (
+	// maxLookups is the number of outer rows after which a join or a semi-join starts to read the other
+	// side into a hash table, so as to end its lookups in an index.
+	maxLookups = 200
+	// From manyLookups expected lookups on, a hash table is likely to pay. A semi-join then starts on it
+	// after minLookups.
+	manyLookups, minLookups = 2000, 32
+)
 
 // maxPairedRows is the number of right rows that a join without an equality can test in about the
 // time of one lookup. If the right side has more, the lookups go on.
@@ -107,10 +112,10 @@ func (j *join) match(r *Executor) bool {
 		return j.lookup.next(r)
 	}
 	if j.candidate < 0 {
-		if !j.build(r) {
+		if j.build(r); r.halted {
 			return false
 		}
-		if j.hasTooManyPairs() {
+		if !j.isBuilt || j.hasTooManyPairs() {
 			j.lookup = r.open(j.Lookup)
 			return j.lookup.next(r)
 		}
@@ -136,13 +141,21 @@ func (j *join) match(r *Executor) bool {
 	return false
 }
 
-// build fills the hash table, and reports whether it is complete or has been given up.
+// build fills the hash table, and reports whether it is complete or has been given up. If there are lookups,
+// it stops at the quota of its scan.
 func (j *join) build(r *Executor) bool {
+	if j.isBuilt {
+		return true
+	}
 	if j.right == nil {
 		j.right = r.open(j.Right)
 		j.kept = usedSlots(j.right, j.RightSlots)
 	}
-	for !j.isBuilt && !j.hasTooManyPairs() && (j.hasRight || j.right.next(r)) {
+	right, isScan := j.right.(*scan)
+	if isScan && j.Lookup != nil && j.LeftKeys != nil {
+		right.setQuota(r, growthOf(j.left))
+	}
+	for !j.hasTooManyPairs() && (j.hasRight || j.right.next(r)) {
 		key := r.evalAll(j.RightKeys)
 		j.hasRight = r.halted
 		if r.halted {
@@ -164,7 +177,7 @@ func (j *join) build(r *Executor) bool {
 		}
 		j.chains.set(r, key, [2]int32{chain[0], int32(len(j.rows))})
 	}
-	j.isBuilt = !r.halted
+	j.isBuilt = !r.halted && !(isScan && right.isPaused)
 	return j.isBuilt
 }
 

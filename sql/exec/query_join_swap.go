@@ -36,8 +36,15 @@ func (j *join) maySwap() bool {
 		return false
 	}
 	left, isScan := j.left.(*scan)
+	if !isScan || !left.IsUnordered {
+		return false
+	}
+	// After a swap the right side has no quota.
+	if j.ahead == nil && j.Lookup != nil && float64(j.lookups)*left.growth() < manyLookups {
+		return false
+	}
 	// A subquery runs again for each change of its outer row, so its cost depends on the order of the pairs.
-	return isScan && left.IsUnordered && !slices.ContainsFunc(slices.Concat(j.LeftKeys, j.Terms), needsRun)
+	return !slices.ContainsFunc(slices.Concat(j.LeftKeys, j.Terms), needsRun)
 }
 
 // readAhead reads the left side from its current row on. Unless that halts the run, it then starts the join

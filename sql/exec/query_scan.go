@@ -37,7 +37,11 @@ type scan struct {
 	merge         *merge // if set, the rows come from several readers
 	// fallback is read in place of an ordered candidate whose first rows all fail the filter.
 	fallback *plan.Scan
-	rejected int
+
+	// numTested counts the rows that the filter has passed or rejected. At quota, unless that is 0, the scan
+	// sets isPaused, and returns no row until setQuota raises that.
+	numTested, quota int
+	isPaused         bool
 
 	copy      *tableCopy // if set, the rows are taken from memory
 	fromCopy  rowList
@@ -62,7 +66,7 @@ func (r *Executor) openScan(n *plan.Scan) *scan {
 	}
 	s.lockCandidates = r.relocked[n.Relation]
 	isOrdered := n.Order != nil && !n.Order.IsAny
-	if r.root == nil || isOrdered && !n.IsRepeated {
+	if r.root == nil || (isOrdered && !n.IsRepeated) || r.hasSemiJoin(n.Relation) {
 		return s
 	}
 	c := r.copies[n]
@@ -254,6 +258,9 @@ func (s *scan) startWalk(r *Executor) {
 }
 
 func (s *scan) next(r *Executor) bool {
+	if s.isPaused {
+		return false
+	}
 	if !s.isStarted {
 		s.copy, s.reader.merged = s.sharedCopy(), nil
 		s.start(r)
@@ -271,8 +278,13 @@ func (s *scan) next(r *Executor) bool {
 		}
 	}
 	for s.hasRow || s.read(r) {
+		if r.plan.SemiJoins != nil && !s.IsRepeated {
+			r.outerScan = s
+		}
 		matches := !s.needsFilter || r.allTrue(s.Filter)
-		s.hasRow = r.halted
+		if s.hasRow = r.halted; !r.halted {
+			s.countTested()
+		}
 		if matches || r.halted {
 			s.fallback = nil
 			if !s.hasMatched && !r.halted {
@@ -281,8 +293,10 @@ func (s *scan) next(r *Executor) bool {
 			}
 			return matches
 		}
-		s.rejected++
-		if s.rejected > orderedDiveLimit && s.fallback != nil {
+		if s.isPaused {
+			return false
+		}
+		if s.numTested > orderedDiveLimit && s.fallback != nil {
 			s.resolveSubqueries(r)
 			in := reader{table: s.Table, index: s.fallback.Index, locking: s.reader.locking}
 			*s = scan{Scan: s.fallback, reader: in, lockCandidates: s.lockCandidates, dive: s.dive, demand: s.demand}

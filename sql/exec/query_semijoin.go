@@ -47,9 +47,13 @@ func (r *Executor) evalSemiJoin(q *bind.Query) (exists, isEvaluated bool) {
 	if j == nil || j.hasFailed || r.halted {
 		return false, false
 	}
+	// An evaluation that starts again after a halt must take the same course, or it would take the results of
+	// another read. So the build goes on only before the subquery has started for this outer row.
+	if !j.isBuilt && (r.hasSameOuter(q) || !r.subqueries[q.ID].done) {
+		return false, false
+	}
 	if j.input == nil {
-		isDue := j.runs >= maxLookups || (j.runs > 0 && !j.HasLookups)
-		if !isDue || !r.subqueries[q.ID].done || r.hasSameOuter(q) {
+		if !j.isDue(r) {
 			return false, false
 		}
 		if count, _ := r.evalLimit(&plan.Limit{Count: q.Limit}); count == 0 {
@@ -63,7 +67,7 @@ func (r *Executor) evalSemiJoin(q *bind.Query) (exists, isEvaluated bool) {
 		j.build(r)
 	}
 	if !j.isBuilt {
-		return false, !j.hasFailed
+		return false, r.halted
 	}
 	key := r.evalAll(j.OuterKeys)
 	if r.halted || slices.Contains(key, null) {
@@ -72,6 +76,14 @@ func (r *Executor) evalSemiJoin(q *bind.Query) (exists, isEvaluated bool) {
 	witness := j.witnesses.get(r, key)
 	j.probes.add(r, key, witness)
 	return witness != "", true
+}
+
+// isDue reports whether it is time to start on the hash table.
+func (j *semiJoin) isDue(r *Executor) bool {
+	if !j.HasLookups || j.runs >= maxLookups {
+		return true
+	}
+	return j.runs >= minLookups && float64(j.runs)*r.outerScan.growth() >= manyLookups
 }
 
 // countRun notes that a subquery starts to run for an outer row.
@@ -86,8 +98,13 @@ func (r *Executor) countRun(q *bind.Query) {
 	r.semiJoins[q.From].runs++
 }
 
-// build fills the hash table. It can halt the run.
+// build fills the hash table as far as the quota of its scan allows. It can halt the run.
 func (j *semiJoin) build(r *Executor) {
+	if j.HasLookups {
+		j.input.setQuota(r, r.outerScan.growth())
+	}
+	// The rows of the input are not outer rows.
+	defer func(outer *scan) { r.outerScan = outer }(r.outerScan)
 	for r.nextOfSubquery(j.input) {
 		key := r.evalAll(j.InnerKeys)
 		if !r.halted && !slices.Contains(key, null) && j.witnesses.get(r, key) == "" {
@@ -104,7 +121,7 @@ func (j *semiJoin) build(r *Executor) {
 		j.hasFailed, j.probes = true, nil
 		return
 	}
-	j.isBuilt = !r.halted
+	j.isBuilt = !r.halted && !j.input.isPaused
 }
 
 // add records that a key was looked for. witness is "" if it was not found.
@@ -130,6 +147,12 @@ func (p *probes) dependOn(r *Executor, rowKey string) bool {
 	}
 	witness := p.witnesses.get(r, r.evalAll(p.keys))
 	return witness == noWitness || witness == rowKey
+}
+
+// hasSemiJoin reports whether a semi-join will replace the repeated scans of a table, which then need no copy.
+func (r *Executor) hasSemiJoin(table *bind.Relation) bool {
+	j := r.semiJoins[table]
+	return j != nil && !j.hasFailed
 }
 
 // probesOf returns the probes of the semi-join that reads a table, or nil.

@@ -2,10 +2,13 @@ package exec_test
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
+	"conclave/engine"
 	"conclave/repl/session"
 )
 
@@ -76,5 +79,38 @@ func TestSemiJoinKeepsTheVerdictsOfCheck(t *testing.T) {
 				t.Error(failures)
 			}
 		})
+	}
+}
+
+// A few hundred outer rows are not worth reading a large table, and thousands are.
+func TestHashTablesReplaceOnlyManyLookups(t *testing.T) {
+	s := newMapStore(t, false, engine.TxnOptions{})
+	s.catalog.Shared = false
+	s.run(`CREATE TABLE parent (id int PRIMARY KEY); INSERT INTO parent SELECT generate_series(1, 4000);
+		CREATE TABLE child (id int PRIMARY KEY, n int); INSERT INTO child SELECT 2 * g, g FROM generate_series(1, 30000) g`)
+	s.sortedKeys = slices.Sorted(maps.Keys(s.values))
+	for _, from := range []string{
+		"parent p WHERE EXISTS (SELECT FROM child c WHERE c.id = p.id AND n > 3) AND",
+		"parent p WHERE NOT EXISTS (SELECT FROM child c WHERE c.id = p.id) AND",
+		"parent p LEFT JOIN child c ON c.id = p.id WHERE",
+	} {
+		query := "SELECT count(*), sum(p.id) FROM " + from
+		for _, isClient := range []bool{false, true} {
+			if _, w := s.work(query+" p.id <= 250", isClient); w.keys > 6000 {
+				t.Errorf("%s: %+v for 250 rows", query, w)
+			}
+			if _, w := s.work(query+" true", isClient); w.operations > 250 {
+				t.Errorf("%s: %+v for 4,000 rows", query, w)
+			}
+		}
+	}
+	// The hash table is completed between lookups.
+	for n := 200; n <= 4000; n += 475 {
+		got, _ := s.work(fmt.Sprintf("SELECT count(c.n), count(*) FILTER (WHERE EXISTS (SELECT FROM child WHERE id = p.id) "+
+			"AND NOT EXISTS (SELECT FROM child WHERE id = p.id AND n < 0)) "+
+			"FROM parent p LEFT JOIN child c ON c.id = p.id WHERE p.id <= %d", n), true)
+		if want := fmt.Sprintf("[[%d %[1]d]]", n/2); got != want {
+			t.Errorf("%d rows: got %s, want %s", n, got, want)
+		}
 	}
 }

@@ -37,9 +37,12 @@
 // right side has at most 100 rows. Below an aggregate that ignores order, the hash table holds the left side
 // instead if that ends within 16,384 rows (exec/query_join_swap.go).
 //
-// An EXISTS or NOT EXISTS that is correlated by equalities runs for 200 outer rows, or for one if they narrow
-// no index. It then becomes a hash semi-join (exec/query_semijoin.go). Any other correlated subquery changes to
-// a copy of its table once that is cheaper (exec/query_table_copy.go).
+// An EXISTS or NOT EXISTS that is correlated by equalities becomes a hash semi-join (exec/query_semijoin.go):
+// after one outer row if they narrow no index, after 32 if thousands are expected, and otherwise after 200. Any
+// other correlated subquery changes to a copy of its table once that is cheaper (exec/query_table_copy.go).
+//
+// If few outer rows remain, lookups are cheaper than the hash table of a large table. So the lookups go on
+// while the table is read, which gets only as much work as they are expected to take (exec/query_quota.go).
 //
 // # Small and large tables
 //

@@ -226,6 +226,7 @@ func (p planner) join(kind string, left Node, slots bind.Range, r *bind.Relation
 	if whole, is := j.Right.(*Scan); is && r.Table != nil && kind != "FULL" {
 		if lookup := p.relation(r, terms).(*Scan); lookup.Score() > whole.Score() {
 			j.Lookup = lookup
+			whole.StopsEarly = j.LeftKeys != nil // the lookups may turn out to be cheaper
 		}
 	}
 	return j

@@ -50,6 +50,7 @@ func (p planner) semiJoin(q *bind.Query) *SemiJoin {
 	}
 	j.Scan = p.scan(q.From, own)
 	j.HasLookups = p.scan(q.From, terms).Score() > j.Scan.Score()
+	j.Scan.StopsEarly = j.HasLookups // they may turn out to be cheaper
 	return j
 }
 
