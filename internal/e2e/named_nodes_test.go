@@ -34,7 +34,7 @@ func compareWithNames(t *testing.T, o repl.Options, src string) {
 		}
 		return text
 	}
-	o.Names, o.KeepGoing = []string{"x.kv"}, true
+	o.Names = []string{"x.kv"}
 	without := outputOf(src)
 	o.NodeNames = nodename.New(rename.Default...)
 	rename.Compare(t, "the output", without, outputOf(renamed), numNamed)
@@ -43,10 +43,13 @@ func compareWithNames(t *testing.T, o repl.Options, src string) {
 // inspections show what a script has done.
 const inspections = "\nWHY\nWHY T1\nWHY T2\nDIAGRAM T1\nDIAGRAM T2 TO t2.mmd\nTRACE 300\nWAL\nSAVE saved.kv\n"
 
-// Each lesson, and each script that tests the engine, gives the same text, JSON, linear text and files with names.
+// Each lesson, and each script that tests the engine, gives the same text, JSON, linear text, advice and files with names.
 func TestNamesChangeNothingElse(t *testing.T) {
 	linear := func(name string) (string, bool) { return "1", name == "CONCLAVE_ACCESSIBLE" }
-	outputs := []repl.Options{{Echo: true}, {JSON: true}, {LookupEnv: linear}}
+	outputs := []repl.Options{
+		{Echo: true, KeepGoing: true}, {JSON: true, KeepGoing: true}, {LookupEnv: linear, KeepGoing: true},
+		{}, // it stops at the first error, with advice
+	}
 	paths := append(scriptPaths(t, "scripts"), scriptPaths(t, "engine/testdata")...)
 	for i, path := range testsize.EveryNth(t, paths, testsize.Pick(5, 1)) {
 		src, err := os.ReadFile(path)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"conclave/engine/errcode"
+	"conclave/engine/protocol/nodename"
 	"conclave/engine/view"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
@@ -30,7 +31,8 @@ type Failure struct {
 	// session and canonical are the Session and the Statement of the result with the error.
 	session, canonical string
 
-	statement string // that failed, if `=> ERROR` after it would match the error; otherwise ""
+	statement string         // that failed, if `=> ERROR` after it would match the error; otherwise ""
+	names     nodename.Table // of the nodes in statement
 	kind      statementKind
 	typed     string // the statement, even if it did not parse
 	// splitsTxn means that the statements after it would commit only a part of a transaction.
@@ -173,7 +175,7 @@ func (s *Sessions) newFailure(c *client, r *Result, entry int) Failure {
 		File: r.File, Line: r.Line, Code: r.Error.Code, Message: message,
 		order: s.script.lastOrder, entry: entry, canFailScript: s.tracksFailures(),
 		session: r.Session, canonical: r.Statement, remedy: s.crashRemedyFor(r),
-		statement: statement, kind: statementKindOf(r.Stmt),
+		statement: statement, names: r.Names, kind: statementKindOf(r.Stmt),
 		typed: typed, splitsTxn: c.canCommit() || losesBegin, isSourced: len(s.sources.running) > 0,
 	}
 }

@@ -119,7 +119,7 @@ func stopAdvice(f Failure, notRun int, isPartial bool, keepGoing string) []strin
 	if keepGoing == "" {
 		return f.adviceWithoutFlag(count)
 	}
-	if !takesExpectation(f.statement) {
+	if !f.takesExpectation() {
 		return []string{count + " To go on after a failure, " + keepGoing + "."}
 	}
 	return []string{count + " To go on,", "  " + f.expectationAdvice(), "  or " + keepGoing}
@@ -184,7 +184,7 @@ func (f Failure) adviceWithoutFlag(count string) []string {
 
 // adviceInTxn is stopAdvice for a failure after which --keep-going would commit a part of a transaction.
 func (f Failure) adviceInTxn(count string) []string {
-	if !takesExpectation(f.statement) {
+	if !f.takesExpectation() {
 		return []string{count + " To go on, correct " + f.place() + "."}
 	}
 	consequence := "An open transaction then goes on without that statement."
@@ -210,7 +210,7 @@ func describePlace(at Place) string {
 
 // howToExpect is like expectationAdvice, but also covers the errors that `=>` cannot match.
 func (f Failure) howToExpect() string {
-	if takesExpectation(f.statement) {
+	if f.takesExpectation() {
 		return f.expectationAdvice()
 	}
 	return fmt.Sprintf("for %s, add `%s: EXPECT ERROR %s` after the statement that causes the error",
@@ -228,9 +228,9 @@ func (f Failure) expectationAdvice() string {
 	return "in " + f.place() + ", write " + f.statement + " " + expectation
 }
 
-// takesExpectation reports whether => can follow a statement. Some take the rest of their line.
-func takesExpectation(statement string) bool {
-	stmts, syntaxErrs := lang.ParseLine(statement+" => OK", 1)
+// takesExpectation reports whether => can follow the statement of f. Some take the rest of their line.
+func (f Failure) takesExpectation() bool {
+	stmts, syntaxErrs := lang.ParseLineFor(f.statement+" => OK", 1, f.names)
 	return len(syntaxErrs) == 0 && len(stmts) == 2 // the statement and its expectation
 }
 
