@@ -101,7 +101,9 @@ func correctClusterOption(toks []token, err *Error) {
 	}
 	advice := "HELP CLUSTER shows how to start a new cluster with it"
 	st := tryParse(append(wordsAt(toks[0].pos, "CLUSTER"), stripAssignment(toks)[1:]...))
-	if st != nil && CheckLimits(st) == "" && spellOut(st) != "" {
+	cluster, isCluster := st.(Cluster)
+	// A word such as "many" was not meant as the name of the only node.
+	if isCluster && cluster.Names.Len() != 1 && CheckLimits(st) == "" && spellOut(st) != "" {
 		err.Meant = spellOut(st)
 		advice = spellOut(st) + " starts a new, empty cluster"
 	}
