@@ -36,7 +36,12 @@ type AlwaysFails struct {
 	HasOtherErrors  bool
 	MayNotComplete  bool // in some orders it waits, is cancelled or does not run
 	IsSearchPartial bool
+	// IsMistake means that the error concerns the statement's text, such as a misspelled table or node.
+	IsMistake bool
 }
+
+// IsGap implements Limit. An error that depends on the data is a result like any other.
+func (l AlwaysFails) IsGap() bool { return l.IsMistake }
 
 // Message implements Limit.
 func (l AlwaysFails) Message() string {

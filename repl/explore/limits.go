@@ -101,7 +101,7 @@ func (s *search) failureLimits(thread int) (limits []verdict.Limit) {
 		limits = append(limits, verdict.AlwaysFails{
 			Statement: verdict.Statement{Session: t.session, Text: st.Canonical(), Line: st.Pos.Line},
 			Error:     causes[0], HasOtherErrors: len(errs) > 1, MayNotComplete: mayNotComplete,
-			IsSearchPartial: isPartial,
+			IsSearchPartial: isPartial, IsMistake: isInStatement(causes[0].Code),
 		})
 	}
 	return limits

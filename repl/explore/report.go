@@ -261,17 +261,25 @@ func (r *Report) writeCommitPairs(line func(string, ...any)) {
 			if a.thread == b.thread || !possible[1] && !possible[2] {
 				continue
 			}
-			both, neither := "never both", "always one"
-			if possible[2] {
-				both = "both may commit"
-			}
-			if possible[0] {
-				neither = "possibly neither"
-			}
-			line("  %s and %s: %s, %s", r.program.label(a.thread, a.at),
-				r.program.label(b.thread, b.at), both, neither)
+			line("  %s and %s: %s", r.program.label(a.thread, a.at),
+				r.program.label(b.thread, b.at), describePair(possible))
 		}
 	}
+}
+
+// describePair words how many of two transactions can commit. possible is indexed by that number.
+func describePair(possible [3]bool) string {
+	if !possible[0] && !possible[1] {
+		return "both always commit"
+	}
+	both, neither := "never both", "always one"
+	if possible[2] {
+		both = "both may commit"
+	}
+	if possible[0] {
+		neither = "possibly neither"
+	}
+	return both + ", " + neither
 }
 
 // writeVerdict writes the last paragraph of the report.
