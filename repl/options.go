@@ -104,7 +104,7 @@ func (o *Options) Config() session.Config {
 		Policy: policy, Lessons: o.Lessons,
 		Replicas: o.Replicas, Explore: o.Explore, Compare: compare.Scripts, Connect: o.Connect,
 		Dir:     o.Data,
-		Tooling: session.ToolingConfig{Exercises: grade.BuiltIn{}},
+		Tooling: session.ToolingConfig{Exercises: grade.BuiltIn{}, OwnsCluster: true},
 	}
 }
 

@@ -93,6 +93,7 @@ func (q *query) run(s *Sessions, call *callState) *Error {
 	q.conn.Attach(&q.Job)
 	q.Simulated = s.cluster
 	q.Poller, q.Catalog, q.Now, q.Plans = q, s.catalog, s.sqlNow(), s.plans
+	q.OwnsCluster = s.config.Tooling.OwnsCluster
 	if c.Txn == nil {
 		q.useAutocommit(c.txnOptions(s))
 	}

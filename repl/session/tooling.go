@@ -28,6 +28,9 @@ type ToolingConfig struct {
 	// LeavesViolations means that no statement returns a violation of background work. It is for a caller
 	// that reports those itself.
 	LeavesViolations bool
+	// OwnsCluster means that the caller writes no key through Sessions.Cluster. A query then need not validate
+	// the columns that it does not use.
+	OwnsCluster bool
 
 	// Exercises provides the exercises of EXERCISE. If it is nil, there are none.
 	Exercises Exercises

@@ -95,8 +95,7 @@ func (s *scan) skipUnusedColumns(r *Executor) {
 	}
 	in.mayReadIndexOnly = !r.Catalog.Shared
 	in.followsManyRows = r.rowsExamined >= manyRows
-	// A program that embeds the engine can write keys without telling the catalog.
-	areRowsValid := r.isOnServer() && catalog.HasOnlyValidRows(r.Catalog)
+	areRowsValid := r.OwnsCluster && catalog.HasOnlyValidRows(r.Catalog)
 	in.trustsRows = areRowsValid && in.skipped != 0 && !t.ByColumn
 	if in.trustsRows {
 		isUsed := func(column int) bool {

@@ -68,6 +68,9 @@ type Job struct {
 	Plans  *PlanCache  // may be nil
 	// DefersSnapshot is set for a LOCK TABLE that precedes the transaction's snapshot.
 	DefersSnapshot bool
+	// OwnsCluster is set if Catalog sees every write. A program that embeds the engine can write keys without
+	// telling it.
+	OwnsCluster bool
 
 	// Advisory has the session's advisory locks, which need the simulated cluster. Both may be nil.
 	Advisory  *advisory.Locks

@@ -148,6 +148,7 @@ func (s *mapStore) run(texts string) (result string) {
 			}
 			job.Statement = st
 		}
+		job.OwnsCluster = s.env.IsClient
 		s.txn, s.log = catalog.Txn{ID: s.txn.ID + 1, Options: s.txn.Options}, nil
 		if s.meter != nil {
 			job.Poller = s.meter

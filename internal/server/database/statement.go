@@ -27,6 +27,7 @@ func (c *Conn) initJob(job *exec.Job, call *exec.Call) {
 	job.Statement, job.Call, job.Catalog = call.Prepared.Statement, call, c.db.console.Catalog()
 	c.SQL.Attach(job)
 	job.Simulated = c.db.cluster()
+	job.OwnsCluster = true
 }
 
 // Describe implements conn.Backend. It locks the statement's tables, but begins a transaction in the
