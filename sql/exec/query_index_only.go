@@ -36,7 +36,7 @@ func (rd *reader) decodeEntry(r *Executor, row types.Row) bool {
 	}
 	rd.countWork(1)
 	rd.lastKey = rd.entries[0]
-	if !schema.DecodeEntry(rd.table, rd.index, rd.entries[0], row, rd.skipsKey) {
+	if !rd.skipsEntries && !schema.DecodeEntry(rd.table, rd.index, rd.entries[0], row, rd.skipsKey) {
 		r.fail(invalidRow(rd.table, rd.entries[0]))
 	}
 	rd.entries = rd.entries[1:]

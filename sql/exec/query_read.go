@@ -45,6 +45,7 @@ type reader struct {
 	mayReadIndexOnly bool
 	followsManyRows  bool // the statement had examined manyRows when the reader was opened
 	isUnordered      bool // see plan.Scan
+	skipsEntries     bool // no column of an entry is needed
 
 	locking    parse.Locking // NOWAIT and SKIP LOCKED also apply to reads that take no lock
 	takesLocks bool

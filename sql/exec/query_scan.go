@@ -222,6 +222,7 @@ func (s *scan) start(r *Executor) {
 	s.considerTable(r)
 	if in.index != &t.Key && in.selectivity == nil && in.isCovered() && s.hasOnlyMatches() {
 		s.needsFilter = false
+		in.skipsEntries = s.IsCounted
 	}
 }
 

@@ -18,16 +18,19 @@ func ignoresOrder(q *bind.Query) bool {
 }
 
 // allowAnyOrder sets IsUnordered in the scan that n reads first and in its candidates, unless they read in an
-// Order. n has the rows of from.
-func allowAnyOrder(n Node, from *bind.Relation) {
+// Order. It also sets IsCounted. n has the rows of the FROM of q, which is grouped.
+func allowAnyOrder(n Node, q *bind.Query) {
 	if f, isFilter := n.(*Filter); isFilter {
 		n = f.Input
 	}
 	s := leftmostScan(n)
-	if s == nil || !isInFrom(from, s.Relation) {
+	if s == nil || !isInFrom(q.From, s.Relation) {
 		return
 	}
+	readsRow := func(a *bind.Aggregate) bool { return len(a.Args) > 0 || a.Filter != nil }
+	onlyCounts := q.From.Table != nil && q.GroupBy == nil && !slices.ContainsFunc(q.Aggregates, readsRow)
 	for _, c := range append(slices.Clip(s.Candidates), s) {
 		c.IsUnordered = c.Order == nil
+		c.IsCounted = onlyCounts
 	}
 }

@@ -43,6 +43,8 @@ type Scan struct {
 	IsRepeated bool
 	// IsUnordered is set if the rows may come in any order, and all are needed.
 	IsUnordered bool
+	// IsCounted is set if only the number of the rows is needed, and no column but those of Filter.
+	IsCounted bool
 }
 
 // Score is Access.Score, and 1 for alternatives.
@@ -298,7 +300,7 @@ func (p planner) from(q *bind.Query, terms []*bind.Expr, limit *Limit) (n Node, 
 		first.readAnyRow()
 	}
 	if q.IsGrouped && !inOrder && ignoresOrder(q) && !q.IsVolatile() {
-		allowAnyOrder(n, q.From)
+		allowAnyOrder(n, q)
 	}
 	needsNoSort := inOrder || (q.Order == nil && !q.IsGrouped)
 	if (hasLimit || locksFirstRows) && needsNoSort {
