@@ -72,6 +72,7 @@ const (
 	flagNamed byte = 1 << iota
 	flagSourced
 	flagArrow
+	flagNodeNames    // the header ends with the names of the nodes
 	flagLikeTemplate // the header holds only a line offset; the rest is as in the template
 )
 
@@ -141,8 +142,11 @@ func (j *Journal) appendHeader(b []byte, tmpl *template, e *Entry, kind Traits) 
 	b = binary.AppendVarint(b, int64(e.At.Line-tmpl.At.Line))
 	b = binary.AppendVarint(b, int64(e.Statement.Pos.Line-e.At.Line))
 	b = binary.AppendUvarint(b, uint64(e.Statement.Pos.Col))
-	for _, word := range [...]string{e.Statement.Session, e.At.File, e.At.Dir, string(e.Names)} {
+	for _, word := range [...]string{e.Statement.Session, e.At.File, e.At.Dir} {
 		b = binary.AppendUvarint(b, j.shared.intern(word))
+	}
+	if e.Names != "" {
+		b = binary.AppendUvarint(b, j.shared.intern(string(e.Names)))
 	}
 	return b
 }
@@ -156,6 +160,9 @@ func (e *Entry) flags() (f byte) {
 	}
 	if e.Statement.Arrow {
 		f |= flagArrow
+	}
+	if e.Names != "" {
+		f |= flagNodeNames
 	}
 	return f
 }
@@ -230,7 +237,9 @@ func (j *Journal) decodeHeader(i int) (e Entry, text []byte) {
 	e.Statement.Pos = lang.Pos{Line: e.At.Line + signed(), Col: int(number())}
 	e.Statement.Session = j.shared.list[number()]
 	e.At.File, e.At.Dir = j.shared.list[number()], j.shared.list[number()]
-	e.Names = nodename.Table(j.shared.list[number()])
+	if flags&flagNodeNames != 0 {
+		e.Names = nodename.Table(j.shared.list[number()])
+	}
 	e.Statement.Arrow = flags&flagArrow != 0
 	return j.withExtra(e), b
 }
