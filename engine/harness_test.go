@@ -500,6 +500,10 @@ func (x *clientTxn) recordAccesses() {
 		if op.Keys != nil {
 			keys = *op.Keys
 		}
+		if op.Reverse && op.IfLocked == SkipLocked { // the history has a read of each key, in the scan's order
+			keys = slices.Clone(keys)
+			slices.Reverse(keys)
+		}
 		for _, key := range keys {
 			read(key, lastOf(r.Pairs, func(p Pair) bool { return p.Key == key }).Value)
 		}

@@ -275,7 +275,7 @@ func TestMethodsTakeTheMutex(t *testing.T) {
 	exempt := []string{
 		"Chooser", "Crowd", "Dir", "Explorer", "InitialSplits", "Interrupt", "NewMultiplexer", "Replicas",
 		"Backup", "BeginContext", "Split", "Update", "View",
-		"Tooling", "InitialNodes", "Recreate", "SiteKeys",
+		"Tooling", "InitialNodes", "Recreate", "SiteKeys", "Names",
 		"CutHistory", // it panics, with the mutex locked, unless the history is held
 	}
 	for _, receiverOf := range []func(*Cluster) any{

@@ -228,9 +228,19 @@ func (r *viewRun) waitEvent(w WaitView) *TraceView {
 // queueOf returns the requests that wait at a key, in the order of rules L1, L7 and L10.
 func (r *viewRun) queueOf(waits []WaitView, node, key string) []WaitView {
 	queue := where(waits, func(w WaitView) bool { return w.Node == node && w.Key == key })
+	locks, _ := r.LockViews(node)
+	positionOf := func(w WaitView) int {
+		seq := r.waitEvent(w).Seq
+		// The trace has no modes. The holder of an exclusive lock waits for a read intent, and not for an upgrade.
+		isExclusive := func(l LockView) bool { return l.Key == key && l.Txn == w.Txn && l.Mode == view.LockExclusive }
+		if slices.ContainsFunc(locks, isExclusive) {
+			return int(seq)
+		}
+		return r.queuePosition[seq]
+	}
 	slices.SortFunc(queue, func(a, b WaitView) int {
 		return cmp.Or(cmp.Compare(r.txn(b.Txn).options.Priority, r.txn(a.Txn).options.Priority),
-			cmp.Compare(r.queuePosition[r.waitEvent(a).Seq], r.queuePosition[r.waitEvent(b).Seq]))
+			cmp.Compare(positionOf(a), positionOf(b)))
 	})
 	return queue
 }

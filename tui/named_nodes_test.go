@@ -24,17 +24,17 @@ func TestNamesChangeNoFrame(t *testing.T) {
 		}
 	}
 	for i, lesson := range lessons {
+		src, err := os.ReadFile(filepath.Join("../scripts", lesson+".kv"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		script := strings.Replace(string(src), "\n", "\nCLUSTER NODES 3\n", 1)
+		renamed, numNamed := rename.Script(script)
+		if numNamed == 0 || strings.Contains(script, "\nEXPLORE ") || strings.Contains(script, "\nCOMPARE ") {
+			continue // it runs another script
+		}
 		t.Run(lesson, func(t *testing.T) {
 			t.Parallel()
-			src, err := os.ReadFile(filepath.Join("../scripts", lesson+".kv"))
-			if err != nil {
-				t.Fatal(err)
-			}
-			script := strings.Replace(string(src), "\n", "\nCLUSTER NODES 3\n", 1)
-			renamed, numNamed := rename.Script(script)
-			if numNamed == 0 || strings.Contains(script, "\nEXPLORE ") || strings.Contains(script, "\nCOMPARE ") {
-				t.Skip("it runs another script")
-			}
 			w, h := 80, 24
 			if i%3 == 1 {
 				w, h = 120, 40

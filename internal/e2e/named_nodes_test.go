@@ -16,9 +16,6 @@ import (
 func compareWithNames(t *testing.T, o repl.Options, src string) {
 	t.Helper()
 	renamed, numNamed := rename.Script(src)
-	if numNamed == 0 {
-		t.Skip("it cannot be renamed")
-	}
 	outputOf := func(src string) string {
 		t.Chdir(t.TempDir())
 		if err := os.WriteFile("x.kv", []byte(src), 0o600); err != nil {
@@ -55,6 +52,9 @@ func TestNamesChangeNothingElse(t *testing.T) {
 		src, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
+		}
+		if _, numNamed := rename.Script(string(src)); numNamed == 0 { // it runs another script, or has its own names
+			continue
 		}
 		t.Run(strings.TrimSuffix(path, ".kv"), func(t *testing.T) {
 			for k, o := range outputs {

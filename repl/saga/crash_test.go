@@ -24,12 +24,12 @@ type run struct {
 }
 
 func start(t testing.TB, replicas int) *run {
-	s, err := session.New(session.Config{Trace: lang.MinTrace})
+	s, err := session.New(session.Config{Trace: lang.MinTrace, Replicas: replicas})
 	if err != nil {
 		t.Fatal(err)
 	}
 	r := &run{Sessions: s, t: t}
-	if replicas > 1 {
+	if replicas > 1 { // the script that a failure prints must have it too
 		r.exec(fmt.Sprintf("CLUSTER REPLICAS %d => OK", replicas))
 	}
 	return r
@@ -38,7 +38,7 @@ func start(t testing.TB, replicas int) *run {
 func (r *run) exec(line string) (results []session.Result) {
 	r.t.Helper()
 	r.lines = append(r.lines, line)
-	stmts, wrong := lang.ParseLine(line, 1)
+	stmts, wrong := lang.ParseLineFor(line, 1, r.Tooling().Names())
 	if len(wrong) > 0 {
 		r.t.Fatal(wrong[0])
 	}

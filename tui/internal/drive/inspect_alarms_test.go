@@ -73,7 +73,7 @@ func (in *inspection) checkAccount() {
 	hasStopped := !in.d.UnderWay() && in.c.Auto() && in.s.Mode != scene.Held
 	isInView := in.s.Caption == nil && isOneOf(txn, step.Focus.Txns...)
 	in.equal("is an ending", step.IsEnding,
-		hasStopped && isInView && isOneOf(in.wantEnding(txn), in.s.Alarms...))
+		hasStopped && isInView && isOneOf(in.wantEnding(txn), in.alarmsOnScreen()...))
 	steps := in.why(txn).account.Steps
 	tellsSchedule := slices.ContainsFunc(steps, func(s why.Step) bool { return s.OfOther != nil })
 	for i, s := range steps {
@@ -227,14 +227,21 @@ func (in *inspection) checkAlarms() {
 	partition := alarmf(diagram.Doubt, "network partition: %s", strings.Join(sides, "; "))
 	add(onlyIf(sides != nil, partition))
 	add(onlyIf(want == nil, ending))
-	alarms := slices.Clone(in.s.Alarms)
-	for i, alarm := range alarms {
+	for _, alarm := range in.s.Alarms {
 		const drawing = "→├"
 		isWorded := alarm.LinearWords != "" && !strings.ContainsAny(alarm.LinearWords, drawing)
 		in.equal("an alarm has words for its drawing", isWorded, strings.ContainsAny(alarm.Words, drawing))
+	}
+	in.equal("the alarms", in.alarmsOnScreen(), head(want, 6))
+}
+
+// alarmsOnScreen returns the scene's alarms without their words for a screen reader.
+func (in *inspection) alarmsOnScreen() []scene.Alarm {
+	alarms := slices.Clone(in.s.Alarms)
+	for i := range alarms {
 		alarms[i].LinearWords = ""
 	}
-	in.equal("the alarms", alarms, head(want, 6))
+	return alarms
 }
 
 func (in *inspection) wantSagaVerdict() scene.Alarm {
