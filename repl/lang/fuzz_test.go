@@ -3,6 +3,7 @@ package lang
 import (
 	"strings"
 	"testing"
+	"unicode"
 	"unicode/utf8"
 
 	"conclave/util/testutil/fuzzseed"
@@ -53,7 +54,8 @@ func FuzzParseLine(tf *testing.F) {
 	})
 }
 
-// FuzzEscape checks that Escape removes every unsafe character and leaves safe text unchanged.
+// FuzzEscape checks that Escape removes every unsafe character and leaves safe text unchanged unless it
+// has an invisible character.
 func FuzzEscape(tf *testing.F) {
 	f := fuzzseed.New(tf)
 	f.Add("a\x1b[0m\x7f\u0085\u202e\xff\n\t\\")
@@ -65,8 +67,14 @@ func FuzzEscape(tf *testing.F) {
 				t.Fatalf("Escape(%q) is %q", s, got)
 			}
 		}
-		if Escape(got) != got || kvtext.IsSafe(s) && got != s {
+		mayBeInvisible := strings.ContainsFunc(s, func(r rune) bool {
+			return unicode.In(r, unicode.Cf, unicode.Other_Default_Ignorable_Code_Point)
+		})
+		if Escape(got) != got || (kvtext.IsSafe(s) && !mayBeInvisible && got != s) {
 			t.Fatalf("Escape(%q) is %q", s, got)
+		}
+		if kept := kvtext.EscapeUnsafe(s); kvtext.IsSafe(s) && kept != s {
+			t.Fatalf("EscapeUnsafe(%q) is %q", s, kept)
 		}
 		stmts, errs := ParseLine("GET "+Quote(s), 1)
 		if len(errs) > 0 || stmts[0].Node.(Get).Key != s {
