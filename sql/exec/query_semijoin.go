@@ -69,6 +69,9 @@ func (r *Executor) evalSemiJoin(q *bind.Query) (exists, isEvaluated bool) {
 	if !j.isBuilt {
 		return false, r.halted
 	}
+	if !r.allTrue(j.OuterTerms) {
+		return false, !j.abandonOnError(r)
+	}
 	key := r.evalAll(j.OuterKeys)
 	if r.halted || slices.Contains(key, null) {
 		return false, true
@@ -116,12 +119,16 @@ func (j *semiJoin) build(r *Executor) {
 			break
 		}
 	}
+	j.isBuilt = !j.abandonOnError(r) && !r.halted && !j.input.isPaused
+}
+
+// abandonOnError reports whether a condition has failed on a row. It then clears the error and sets hasFailed.
+func (j *semiJoin) abandonOnError(r *Executor) bool {
 	if err, isSQL := r.err.(*sqlerr.Error); isSQL && IsErrorOfRow(err) {
 		r.err, r.halted = nil, false
 		j.hasFailed, j.probes = true, nil
-		return
 	}
-	j.isBuilt = !r.halted && !j.input.isPaused
+	return j.hasFailed
 }
 
 // add records that a key was looked for. witness is "" if it was not found.

@@ -22,6 +22,8 @@ func TestHashedJoinsAgreeWithFullScans(t *testing.T) {
 			"[c.id = a.n|a.id = c.u|c.m = a.n|c.t = a.s|c.x = a.n AND c.y = a.k|c.id % 9 = a.n] " +
 			"[|AND c.f|AND c.x = 1|AND c.id > 99|AND (c.x = 1 OR c.u = 7)] [|LIMIT 1|LIMIT 0])",
 		"SELECT id, EXISTS (SELECT FROM {b} b WHERE b.[a|id] = a.[id|n] [|AND name = 'x y']) FROM {a} a WHERE id < 300",
+		"SELECT id FROM {a} a WHERE id < 400 AND [|NOT] EXISTS (SELECT FROM {c} c WHERE c.[id|m|x] = a.n AND " +
+			"[a.k > 1|a.s IS NULL|(a.k = 1 OR a.id > 300)|c.u IN (SELECT id FROM b WHERE id > 9)])",
 		"SELECT c.[x|t|m], count(*), count(a.id), sum(a.n), count(DISTINCT a.s) FROM {c} c [|LEFT] JOIN {a} a " +
 			"ON a.[n|k + 1] = c.[id|u|x] [|AND a.id > c.id * 9] [|WHERE a.id IS NULL|WHERE c.y > 0] GROUP BY 1",
 		"SELECT count(*), count(c.id), sum(a.id + c.y) FROM {a} a [|LEFT] JOIN {c} c ON c.[id|x|y + 1] = a.n " +
@@ -47,6 +49,21 @@ func TestSemiJoinDoesNotFailOnOtherRows(t *testing.T) {
 	s := newStoreOfSize(t, 400)
 	const query = "SELECT count(*) FROM generate_series(1, %d) g WHERE EXISTS (SELECT FROM t WHERE id = g AND 800 / (400 - n) > 2)"
 	if got := s.run(fmt.Sprintf(query, 399)); got != "[[266]]" {
+		t.Errorf("got %s", got)
+	}
+	if got := s.run(fmt.Sprintf(query, 400)); !strings.Contains(got, "division by zero") {
+		t.Errorf("got %s", got)
+	}
+}
+
+// A term on the outer row alone leaves the semi-join in place, and fails only where the subquery would.
+func TestSemiJoinWithTermsOnTheOuterRow(t *testing.T) {
+	s := newStoreOfSize(t, 400)
+	const query = "SELECT count(*) FROM generate_series(1, 500) g WHERE EXISTS (SELECT FROM t WHERE id = g AND 900 / (%d - g) > 2)"
+	if s.plan(fmt.Sprintf(query, 450)).SemiJoins == nil {
+		t.Error("the plan has no semi-join")
+	}
+	if got := s.run(fmt.Sprintf(query, 450)); got != "[[251]]" {
 		t.Errorf("got %s", got)
 	}
 	if got := s.run(fmt.Sprintf(query, 400)); !strings.Contains(got, "division by zero") {

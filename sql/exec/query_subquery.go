@@ -178,6 +178,10 @@ func (s *valueSet) any(r *Executor, op parse.Op, left types.Row) types.Value {
 		}
 		rows = s.withNull
 	}
+	// A single NULL gives the same result with every row.
+	if len(left) == 1 && left[0].IsNull() {
+		rows = rows[:min(len(rows), 1)]
+	}
 	s.isTested = true
 	// Count the work in multiples of pollEvery, so that tick does not skip its next check.
 	r.rowsExamined += len(rows) / pollEvery * pollEvery
@@ -187,10 +191,6 @@ func (s *valueSet) any(r *Executor, op parse.Op, left types.Row) types.Value {
 			return null
 		}
 		found = logical(sqlTrue, found, compareRows(op, left, rows[i]))
-		// A single NULL gives the same result with every row.
-		if len(left) == 1 && left[0].IsNull() {
-			break
-		}
 	}
 	return found
 }

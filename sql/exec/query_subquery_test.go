@@ -30,3 +30,12 @@ func TestExplainOfLimitBySubquery(t *testing.T) {
 		}
 	}
 }
+
+// NULL is compared with one row of a subquery, so the others do not count as examined.
+func TestNullInALargeSubquery(t *testing.T) {
+	s := newStoreOfSize(t, 0)
+	const query = "SELECT count(*) FROM generate_series(1, 5000) g WHERE (nullif(g, g) IN (SELECT generate_series(1, 9000))) IS NULL"
+	if got := s.run(query); got != "[[5000]]" {
+		t.Errorf("got %s", got)
+	}
+}

@@ -11,6 +11,9 @@ import (
 func (p planner) scan(r *bind.Relation, terms []*bind.Expr) *Scan {
 	p.plan.Scanned = r.Table
 	s := &Scan{Relation: r, Access: chooseAccess(r, terms), Filter: terms, IsRepeated: p.isRepeated}
+	if s.IsRepeated && !s.IsOneSpan() {
+		s.preferOuterRow()
+	}
 	switch {
 	case s.Score() == 0:
 		s.Alternatives = alternatives(r, terms)
@@ -21,6 +24,18 @@ func (p planner) scan(r *bind.Relation, terms []*bind.Expr) *Scan {
 		}
 	}
 	return s
+}
+
+// preferOuterRow makes a repeated scan look up a value of the outer row, if an index allows that, in place of
+// all values of an uncorrelated ANY. Those would give the same rows in every run.
+func (s *Scan) preferOuterRow() {
+	readsOuter := func(e *bind.Expr) bool { return readsOtherRow(e, s.Relation) }
+	lists, others := partition(s.Filter, func(e *bind.Expr) bool { return e.Op == bind.Any && !readsOuter(e) })
+	isCorrelated := func(a Access) bool { return slices.ContainsFunc(slices.Concat(a.Equal...), readsOuter) }
+	if a := chooseAccess(s.Relation, others); lists != nil && isCorrelated(a) && !isCorrelated(s.Access) {
+		s.Access = a
+		s.Exact = false
+	}
 }
 
 // testIndexTermsFirst moves the terms that narrow the index to the start of the filter. The executor may

@@ -29,8 +29,9 @@
 // # Joins and subqueries
 //
 // Two tables are joined in the order of FROM, unless reading the second first lets the matches in the
-// first be looked up. The same holds for the table of an EXISTS. Of more tables, those come first that a
-// condition filters or that give at most one row. A LEFT JOIN whose NULLs WHERE rejects is an inner join.
+// first be looked up. The same holds for the table of an EXISTS. Of more tables, those come first that
+// an equality connects to the tables before them, and then those that a condition filters or that give
+// at most one row. A LEFT JOIN whose NULLs WHERE rejects is an inner join.
 //
 // If a condition narrows an index of the right table, the first 200 left rows look up their matches;
 // otherwise the right side is read into a hash table. Without an equality the lookups go on, unless the

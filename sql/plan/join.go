@@ -116,8 +116,9 @@ func isOrderedLookupJoin(n Node, table *bind.Relation) bool {
 }
 
 // joinAll joins two relations in the given order. Of more, it starts with one that a term filters, and
-// prefers to go on with one that adds no rows. It always postpones a relation that no term connects to
-// those joined so far. Each term is tested as soon as all its relations are joined.
+// prefers to go on with one that adds no rows. Above all, it prefers a relation that an equality connects
+// to those joined so far, and then one that any term connects. Each term is tested as soon as all its
+// relations are joined.
 func (p planner) joinAll(rest []*bind.Relation, terms []*bind.Expr) (n Node) {
 	var joined bind.Range // it covers all relations so far, and perhaps others between them
 	mayReorder := len(rest) > 2
@@ -131,6 +132,9 @@ func (p planner) joinAll(rest []*bind.Relation, terms []*bind.Expr) (n Node) {
 			rank := 1
 			if mayReorder {
 				rank += selectivity(r, later, terms)
+			}
+			if isConnected(r, later, joined, equalitiesOf(r, terms)) {
+				rank += maxSelectivity + 1
 			}
 			if rank > best {
 				next, best = i, rank
@@ -152,6 +156,17 @@ func (p planner) joinAll(rest []*bind.Relation, terms []*bind.Expr) (n Node) {
 	return n
 }
 
+// equalitiesOf returns the equalities of which exactly one side reads r.
+func equalitiesOf(r *bind.Relation, terms []*bind.Expr) []*bind.Expr {
+	list, _ := partition(terms, func(e *bind.Expr) bool {
+		isEquality := e.Op == bind.Compare && e.Cmp == parse.Eq
+		return isEquality && e.Args[0].Reads(r.Range) != e.Args[1].Reads(r.Range)
+	})
+	return list
+}
+
+const maxSelectivity = 2
+
 // selectivity ranks r as the next relation of a join: 2 if the terms give at most one row of it, 1 if
 // one compares a column of it with a constant, and otherwise 0.
 func selectivity(r *bind.Relation, later []*bind.Relation, terms []*bind.Expr) int {
@@ -161,12 +176,10 @@ func selectivity(r *bind.Relation, later []*bind.Relation, terms []*bind.Expr) i
 	})
 	if r.Table != nil {
 		if a := chooseAccess(r, ready); a.IsPointLookup() {
-			return 2
+			return maxSelectivity
 		}
 	}
-	if slices.ContainsFunc(ready, func(e *bind.Expr) bool {
-		return !readsBeside(e, bind.Range{Hi: math.MaxInt}, r.Range)
-	}) {
+	if slices.ContainsFunc(ready, func(e *bind.Expr) bool { return !readsOtherRow(e, r) }) {
 		return 1
 	}
 	return 0
@@ -188,6 +201,11 @@ func isConnected(r *bind.Relation, later []*bind.Relation, joined bind.Range,
 	return slices.ContainsFunc(terms, func(e *bind.Expr) bool {
 		return e.Reads(r.Range) && readsBeside(e, joined, r.Range) && !readsAny(e, later)
 	})
+}
+
+// readsOtherRow reports whether e reads a row of any relation but r.
+func readsOtherRow(e *bind.Expr, r *bind.Relation) bool {
+	return readsBeside(e, bind.Range{Hi: math.MaxInt}, r.Range)
 }
 
 // readsBeside reports whether e reads a slot of within that is not in except.

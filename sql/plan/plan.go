@@ -487,7 +487,7 @@ func (p planner) relation(r *bind.Relation, terms []*bind.Expr) Node {
 		return filter(p.join(r.Join, p.relation(r.Left, nil), r.Left.Range, r.Right,
 			bind.Terms(nil, r.On)), terms)
 	case r.Query != nil:
-		return filter(p.query(r.Query, pushable(r.Query, terms)...), terms)
+		return p.subquery(r, terms)
 	case r.CTE != nil:
 		p.pushIntoCTE(r, terms)
 		p.uses[r.CTE.ID].mayStopEarly = p.uses[r.CTE.ID].mayStopEarly || p.stopsEarly()

@@ -110,6 +110,12 @@ func TestJoinsAndSubqueries(t *testing.T) {
 		{"rejecting NULLs makes an inner join", "a LEFT JOIN b ON x = m WHERE id = 1", "b(id=) a(x=)"},
 		{"ON narrows neither side of FULL", "a FULL JOIN b ON m = n AND id = 1", "a() b()"},
 		{"a comparison applies inside a subquery", "(SELECT * FROM b) s WHERE id = 1", "b(id=)"},
+		{"an equality connects before another term", "b, words, a WHERE id > 1 AND m < words.n AND word > 'a' " +
+			"AND a.n = m AND a.y = words.n", "b(id>) a() words(word>)"},
+		{"an outer column applies inside a subquery",
+			"b, LATERAL (SELECT * FROM (SELECT x, sum(n) FROM a GROUP BY x) s WHERE x = m) l", "b() a(x=)"},
+		{"an outer column beats the rows of a subquery",
+			"b, LATERAL (SELECT * FROM a WHERE x = m AND code IN (SELECT n FROM words)) l", "b() a(x=)"},
 		{"a comparison does not pass LIMIT", "(SELECT * FROM b LIMIT 5) s WHERE id = 1", "b()"},
 		{"a comparison does not pass OFFSET", "(SELECT * FROM b OFFSET 5) s WHERE id = 1", "b()"},
 	} {

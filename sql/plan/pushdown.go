@@ -8,8 +8,8 @@ import (
 
 // pushable returns the terms on a subquery in FROM that can also be tested inside it, where they may
 // narrow an index. Each compares a column with values, and so cannot fail for a row that the subquery
-// would have left out.
-func pushable(q *bind.Query, terms []*bind.Expr) []*bind.Expr {
+// would have left out. isKnown reports whether an operand is such a value.
+func pushable(q *bind.Query, terms []*bind.Expr, isKnown func(*bind.Expr) bool) []*bind.Expr {
 	if q.From == nil || q.From.Write != nil || q.IsVolatile() {
 		return nil
 	}
@@ -24,12 +24,23 @@ func pushable(q *bind.Query, terms []*bind.Expr) []*bind.Expr {
 		}
 		return !q.IsGrouped || slices.ContainsFunc(q.GroupBy, column{q.From, e.Slot}.is)
 	}
-	isComputed := func(e *bind.Expr) bool { return !isColumn(e) && !isValue(e) }
+	isComputed := func(e *bind.Expr) bool { return !isColumn(e) && !isKnown(e) }
 	list, _ := partition(terms, func(e *bind.Expr) bool {
 		isComparison := e.Op == bind.Compare || e.Op == bind.In
 		return isComparison && slices.ContainsFunc(e.Args, isColumn) && !slices.ContainsFunc(e.Args, isComputed)
 	})
 	return list
+}
+
+// subquery plans a subquery in FROM. It runs again for each outer row, so unlike an element of WITH it can
+// take comparisons with the columns of that row. One that locks rows takes none, because CHECK repeats its
+// reads as those of an uncorrelated query.
+func (p planner) subquery(r *bind.Relation, terms []*bind.Expr) Node {
+	isKnown := func(e *bind.Expr) bool {
+		isOuterColumn := isColumnOrWidened(e) && !e.Reads(r.Range)
+		return isValue(e) || (isOuterColumn && r.Query.Lock == nil)
+	}
+	return filter(p.query(r.Query, pushable(r.Query, terms, isKnown)...), terms)
 }
 
 // pushIntoCTE notes the terms that can be tested inside an element of WITH, if only r reads that. One
@@ -49,7 +60,7 @@ func (p planner) pushIntoCTE(r *bind.Relation, terms []*bind.Expr) {
 		}
 		inner = append(inner, &e)
 	}
-	p.uses[r.CTE.ID].terms = pushable(r.CTE, inner)
+	p.uses[r.CTE.ID].terms = pushable(r.CTE, inner, isValue)
 }
 
 func isValue(e *bind.Expr) bool {

@@ -8,16 +8,18 @@ import (
 )
 
 // SemiJoin answers a correlated EXISTS, or NOT EXISTS, from a hash table of the values that InnerKeys have
-// in the rows of Scan. The subquery has a row exactly if the values of OuterKeys are among them.
+// in the rows of Scan. The subquery has a row exactly if the values of OuterKeys are among them, and all
+// OuterTerms, which read only the outer row, are true.
 type SemiJoin struct {
 	Scan                 *Scan
 	InnerKeys, OuterKeys []*bind.Expr
+	OuterTerms           []*bind.Expr
 	// HasLookups is set if the outer row narrows an index, so that a run of the subquery reads less than Scan.
 	HasLookups bool
 }
 
 // semiJoin returns the semi-join for the subquery of an EXISTS, or nil. The subquery must read one table, and
-// only its equalities may depend on the outer row.
+// only equalities may relate that to the outer row.
 func (p planner) semiJoin(q *bind.Query) *SemiJoin {
 	if !q.IsExistence || q.Outer == nil || q.From == nil || q.From.Table == nil {
 		return nil
@@ -31,27 +33,38 @@ func (p planner) semiJoin(q *bind.Query) *SemiJoin {
 	correlated, own := partition(terms, readsOuter)
 	j := new(SemiJoin)
 	for _, term := range correlated {
-		if term.Op != bind.Compare || term.Cmp != parse.Eq {
+		inner, outer, isKey := semiJoinKey(q, term)
+		switch {
+		case isKey:
+			j.InnerKeys = append(j.InnerKeys, inner)
+			j.OuterKeys = append(j.OuterKeys, outer)
+		case !term.Reads(q.From.Range):
+			j.OuterTerms = append(j.OuterTerms, term)
+		default:
 			return nil
 		}
-		inner, outer := term.Args[0], term.Args[1]
-		if readsOuter(inner) {
-			inner, outer = outer, inner
-		}
-		// The subquery evaluates the outer side only if its table has a row, so that side must not fail.
-		if readsOuter(inner) || !isColumnOrWidened(outer) {
-			return nil
-		}
-		j.InnerKeys = append(j.InnerKeys, inner)
-		j.OuterKeys = append(j.OuterKeys, outer)
 	}
-	if correlated == nil {
+	if j.InnerKeys == nil {
 		return nil
 	}
 	j.Scan = p.scan(q.From, own)
 	j.HasLookups = p.scan(q.From, terms).Score() > j.Scan.Score()
 	j.Scan.StopsEarly = j.HasLookups // they may turn out to be cheaper
 	return j
+}
+
+// semiJoinKey returns the sides of a term of q, if it equates a column of the outer row with a value that does
+// not depend on that row.
+func semiJoinKey(q *bind.Query, term *bind.Expr) (inner, outer *bind.Expr, ok bool) {
+	if term.Op != bind.Compare || term.Cmp != parse.Eq {
+		return nil, nil, false
+	}
+	inner, outer = term.Args[0], term.Args[1]
+	if readsOuterRow(q, inner) {
+		inner, outer = outer, inner
+	}
+	// The subquery evaluates the outer side only if its table has a row, so that side must not fail.
+	return inner, outer, !readsOuterRow(q, inner) && isColumnOrWidened(outer)
 }
 
 // isColumnOrWidened reports whether e is a column, perhaps with an implicit cast.
