@@ -51,6 +51,16 @@ test("a commit on the dashboard is stored when it has played", async () => {
   await shows("42000");
 });
 
+test("the names of nodes return with stored work", async () => {
+  const { page, shows, enter, notifies } = await newProfile();
+  await page.goto(prompt);
+  await shows("kv>");
+  await enter("CLUSTER SITES hq: | Paris: AF226=2 | Delhi: AI314=1; KILL delhi", "Delhi is down");
+  await page.reload();
+  await notifies("restored");
+  await enter("RECOVER n3", "Delhi is up");
+});
+
 test("work returns after a reload, Back and a closed tab, and can be started again", async () => {
   const { page, context, shows, enter, notifies, says, choose } = await newProfile();
   await page.goto(prompt);
