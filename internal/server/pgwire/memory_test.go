@@ -94,7 +94,7 @@ func TestSlowPatterns(t *testing.T) {
 	s := startServer(t, Config{})
 	c, observer := s.connect(), s.connect()
 	for _, expr := range []string{
-		"repeat('a', 1000000) LIKE '%' || repeat('a', 50000) || 'b%'",
+		"repeat('a', 1000000) LIKE '%' || repeat('a', 50000) || '_b%'",
 		"repeat('a', 1000000) ILIKE '%' || repeat('_a', 20000) || 'b%'",
 		"repeat('a', 1000000) ~ (repeat('a?', 20000) || 'b')",
 		"regexp_replace(repeat('a', 1000000), 'a*b|a', '', 'g')",
