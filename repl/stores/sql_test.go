@@ -104,8 +104,8 @@ func TestReverseScansAndBatchedReads(t *testing.T) {
 				"WHERE n > 2", "WHERE id IN (SELECT generate_series(100, 420))",
 			} {
 				const query = "SELECT string_agg(concat(id, n, s), ' ') FROM (SELECT * FROM %s %s) l"
-				got := client.try(fmt.Sprintf(query, "t", rest))
-				want := client.try(fmt.Sprintf(query, "(SELECT * FROM t OFFSET 0) t", rest))
+				got := client.try(query, "t", rest)
+				want := client.try(query, "(SELECT * FROM t OFFSET 0) t", rest)
 				if got.Error != nil || want.Error != nil || got.Selected(1) != want.Selected(1) {
 					t.Errorf("%s, %s: got %s, %v, want %s", level, rest, got.Selected(1), got.Error, want.Selected(1))
 				}
