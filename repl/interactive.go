@@ -109,7 +109,8 @@ func (p *promptLoop) welcome() {
 	head := fmt.Sprintf("conclave %s   %s   snapshot isolation   two-phase commit   seed %d",
 		version.Name, phrase.Count(int64(state.All), "node"), seed)
 	p.screen.line(p.text.Style.painted(bold, head))
-	switch found := p.sess.Load().Tooling().Recovered(); {
+	found := p.sess.Load().Tooling().Recovered()
+	switch {
 	case found != "":
 		p.screen.line(lang.Escape(found) + ".  Try:  SCAN LIMIT 10")
 	case p.opts.Data != "":

@@ -80,7 +80,9 @@ func (d *killDialog) isOpen() bool { return d.node != "" }
 func (d *killDialog) close() { d.node = "" }
 
 func (d *killDialog) mode() mode {
-	m, node, detector := d.m, d.node, &d.m.detector
+	m := d.m
+	node := d.node
+	detector := &d.m.detector
 	answer := func() {
 		d.close()
 		detector.reset()

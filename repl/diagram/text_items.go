@@ -179,7 +179,11 @@ func (t *textLayout) indent(item *Item) int {
 
 // isSentence reports whether a mark's label is a phrase that may extend across other lifelines.
 func isSentence(k Kind) bool {
-	return k == Note || k == Crash || k == RecordLost || k == CommitPoint || k == Recovery
+	switch k {
+	case Note, Crash, RecordLost, CommitPoint, Recovery:
+		return true
+	}
+	return false
 }
 
 // arrow draws an arrow between two lifelines.

@@ -46,7 +46,9 @@ func (r *Report) minimizeExamples(o Options) error {
 				r.replaceExamples(found)
 				return nil
 			}
-			o.Crashes, o.Drops, o.Dups = budget.crashes, budget.drops, budget.dups
+			o.Crashes = budget.crashes
+			o.Drops = budget.drops
+			o.Dups = budget.dups
 			s, err := r.program.search(o)
 			if err != nil {
 				return err

@@ -395,7 +395,9 @@ func (m *Migrator) skipBacklog(line string) string {
 	if match == nil {
 		return line
 	}
-	head, name, keyword := match[1], match[2], match[3]
+	head := match[1]
+	name := match[2]
+	keyword := match[3]
 	if m.services[name] && keyword == "DO" {
 		return head + " FROM NOW" + line[len(head):]
 	}

@@ -13,7 +13,8 @@ func WhyUnexplorable(st Stmt) string {
 		return "EXPLORE cannot model a placed oracle or directory; conclave fuzz --subject topology " +
 			"tests them"
 	}
-	switch set, _ := st.(Set); {
+	set, _ := st.(Set)
+	switch {
 	case set.Name == "timestamps" && set.Word != timestamp.Oracle.String():
 		return "EXPLORE needs the timestamp oracle: it keeps only the order of timestamps, and " +
 			"timestamps " + set.Word + " depends on their values"

@@ -111,7 +111,9 @@ func layoutChange(from, to settings.Topology) (st lang.Cluster) {
 		return st
 	}
 	if to.Nodes != from.Nodes || from.Sites != nil || to.Names != from.Names {
-		st.HasNodes, st.Nodes, st.Names = true, lang.N(int64(to.Nodes)), to.Names
+		st.HasNodes = true
+		st.Nodes = lang.N(int64(to.Nodes))
+		st.Names = to.Names
 	}
 	if to.OneRange {
 		st.HasRanges, st.Ranges = true, lang.N(1)

@@ -235,7 +235,9 @@ func (s *Sessions) Drain(emit func(*Result)) {
 func (s *Sessions) perform(call *callState, st lang.Stmt) *Error {
 	call.after = call.before
 	if forNode, is := lang.ResolveNode(st, s.clients.has); is {
-		st, call.Result.Stmt, call.Result.Statement = forNode, forNode, s.canonical(forNode)
+		st = forNode
+		call.Result.Stmt = forNode
+		call.Result.Statement = s.canonical(forNode)
 	}
 	if err := call.checkAllowed(s); err != nil {
 		return err

@@ -197,7 +197,8 @@ func (s *Sessions) interceptOnDir(call *callState, parsed lang.Stmt) (done bool,
 	case lang.Source:
 		d.hasBegun = false
 	case lang.Cluster:
-		if isOpening && st.Sites == nil && st.Names == "" && s.hasShape(st) && s.mayHoldData() {
+		hasOnlyCounts := st.Sites == nil && st.Names == ""
+		if isOpening && hasOnlyCounts && s.hasShape(st) && s.mayHoldData() {
 			return true, s.keepCluster(call, st)
 		}
 	case lang.Save:

@@ -92,7 +92,10 @@ func (q *query) run(s *Sessions, call *callState) *Error {
 	q.conn, q.chain.sessions = c.openConn(s), s
 	q.conn.Attach(&q.Job)
 	q.Simulated = s.cluster
-	q.Poller, q.Catalog, q.Now, q.Plans = q, s.catalog, s.sqlNow(), s.plans
+	q.Poller = q
+	q.Catalog = s.catalog
+	q.Now = s.sqlNow()
+	q.Plans = s.plans
 	q.OwnsCluster = s.config.Tooling.OwnsCluster
 	if c.Txn == nil {
 		q.useAutocommit(c.txnOptions(s))

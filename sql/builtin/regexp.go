@@ -131,7 +131,8 @@ func (t *translation) isAtQuantifier() bool {
 
 // next translates one element of the pattern.
 func (t *translation) next() {
-	switch c := t.rest[0]; {
+	c := t.rest[0]
+	switch {
 	case t.inBrackets && c == ']':
 		t.inBrackets = false
 		t.replace(1, "]")
@@ -188,7 +189,11 @@ func (t *translation) quantifier() {
 		t.err = invalidRegexp("a { has no }")
 		return
 	}
-	written, from, comma, to, lazyMark := m[0], m[1], m[2], m[3], m[4]
+	written := m[0]
+	from := m[1]
+	comma := m[2]
+	to := m[3]
+	lazyMark := m[4]
 	if from == "" || comma != "" { // a fixed count has no preference
 		t.hasLazy = t.hasLazy || lazyMark != ""
 		t.hasGreedy = t.hasGreedy || lazyMark == ""

@@ -64,7 +64,8 @@ func (s *scan) applyDemand(r *Executor) {
 	hasOrder := s.Order != nil && s.Order.Presorted == nil
 	keepsOrder := hasOrder || (s.Order == nil && !d.isBelowSort)
 	in.wantedBy = d.by
-	in.isExact = d.isDirect && keepsOrder && s.hasOnlyMatches() && !s.Table.ByColumn && !in.locking.For
+	isEachKeyARow := s.hasOnlyMatches() && !s.Table.ByColumn && !in.locking.For
+	in.isExact = d.isDirect && keepsOrder && isEachKeyARow
 	// A row of the table that is dropped is not validated.
 	isValid := in.index != &s.Table.Key || catalog.HasOnlyValidRows(r.Catalog)
 	in.maySkip = isValid && d.by.offset >= minSkippedRows

@@ -179,7 +179,9 @@ func (rd *reader) queueReads(r *Executor) {
 	default:
 		return
 	}
-	rd.isWaiting, r.inSideTxn, r.merged = true, rd.isAside, rd.merged
+	rd.isWaiting = true
+	r.inSideTxn = rd.isAside
+	r.merged = rd.merged
 	if rd.locking.Skip {
 		r.skipping = rd.table
 	}
@@ -314,7 +316,9 @@ func (rd *reader) setEntries(entries []string) {
 // row, and a batched read without it.
 func (r *Executor) skipLocked(op engine.Op, locked error) {
 	var at *engine.Error
-	op.SameSnapshot, op.SetsSnapshot, op.Limit = true, false, 0
+	op.SameSnapshot = true
+	op.SetsSnapshot = false
+	op.Limit = 0
 	switch {
 	case op.Lock != 0:
 		r.next, r.pairs = len(r.ops), nil

@@ -122,7 +122,8 @@ func (r *Executor) reopen(old operator, n plan.Node) operator {
 // choose decides once between the copy and the candidates. It can halt the run.
 func (s *scan) choose(r *Executor) {
 	in := &s.reader
-	if s.dive.isDone || s.trial != nil || s.copy != nil || in.takesLocks || r.Inspects() {
+	hasChosen := s.dive.isDone || s.trial != nil || s.copy != nil
+	if hasChosen || in.takesLocks || r.Inspects() {
 		return
 	}
 	if c := in.repeats; c != nil && !in.locking.For && s.dive.limit == 0 {
@@ -191,17 +192,9 @@ func (s *scan) start(r *Executor) {
 		in.merged, s.needsFilter = in.spans, true
 		in.spans = []schema.Span{{From: in.spans[0].From, To: max(last.To, last.From+"\x00")}}
 	}
-	// Pass LIMIT to the store if every row that is read is returned.
-	if s.Limit != nil && !s.needsFilter && (in.takesLocks || !in.locking.For) {
-		if r.Inspects() && (needsRows(s.Limit.Count) || needsRows(s.Limit.Offset)) {
-			in.limit = unknownLimit
-		} else if count, offset := r.evalLimit(s.Limit); count == 0 {
-			in.spans = nil
-		} else if count > 0 {
-			const maxLimit = 1 << 30 // the sum must not overflow
-			rows := min(count, maxLimit) + min(offset, maxLimit)
-			in.limit = int(min(rows, maxLimit))
-		}
+	returnsEveryRow := !s.needsFilter && (in.takesLocks || !in.locking.For)
+	if s.Limit != nil && returnsEveryRow {
+		s.pushDownLimit(r)
 	}
 	// Rows must come in primary key order. If the keys sort differently, sort a private copy.
 	in.isUnordered = s.IsUnordered
@@ -223,6 +216,20 @@ func (s *scan) start(r *Executor) {
 	if in.index != &t.Key && in.selectivity == nil && in.isCovered() && s.hasOnlyMatches() {
 		s.needsFilter = false
 		in.skipsEntries = s.IsCounted
+	}
+}
+
+// pushDownLimit lets the store stop after the rows that LIMIT and OFFSET need.
+func (s *scan) pushDownLimit(r *Executor) {
+	in := &s.reader
+	if r.Inspects() && (needsRows(s.Limit.Count) || needsRows(s.Limit.Offset)) {
+		in.limit = unknownLimit
+	} else if count, offset := r.evalLimit(s.Limit); count == 0 {
+		in.spans = nil
+	} else if count > 0 {
+		const maxLimit = 1 << 30 // the sum must not overflow
+		rows := min(count, maxLimit) + min(offset, maxLimit)
+		in.limit = int(min(rows, maxLimit))
 	}
 }
 

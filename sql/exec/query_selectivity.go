@@ -91,7 +91,9 @@ func (s *selectivity) choose(r *Executor, rd *reader) bool {
 		span := s.outside.rest()
 		s.outside.limit = min(s.inside.numRead-s.outside.numRead, maxPageSize)
 		op := rd.readOp(r, span)
-		op.Limit, op.Filter, op.IfLocked = s.outside.limit, unusedRead(span), engine.NoWait
+		op.Limit = s.outside.limit
+		op.Filter = unusedRead(span)
+		op.IfLocked = engine.NoWait
 		r.enqueue(op)
 		r.isCounting = true
 	case len(s.inside.spans) == 0:

@@ -132,8 +132,9 @@ func notationAdvice(cell string, kind types.Kind) string {
 	_, fitsPoint := decimalPoint(cell)
 	_, fitsComma := decimalComma(cell)
 	hasMark := groupMark().MatchString(cell) || strings.Count(cell, ".") > 1
+	isGroupedNumber := LooksNumeric(cell) && hasMark && (fitsPoint || fitsComma)
 	switch {
-	case kind.IsNumber() && LooksNumeric(cell) && hasMark && (fitsPoint || fitsComma):
+	case kind.IsNumber() && isGroupedNumber:
 		return decimalAdvice
 	case hasDate(kind) && numericDate().MatchString(cell):
 		return datesAdvice

@@ -24,7 +24,8 @@ func (p planner) semiJoin(q *bind.Query) *SemiJoin {
 	if !q.IsExistence || q.Outer == nil || q.From == nil || q.From.Table == nil {
 		return nil
 	}
-	changesRowCount := q.IsGrouped || q.SetCalls != nil || q.Offset != nil || (q.Limit != nil && !isValue(q.Limit))
+	hasComputedLimit := q.Limit != nil && !isValue(q.Limit)
+	changesRowCount := q.IsGrouped || q.SetCalls != nil || q.Offset != nil || hasComputedLimit
 	terms := bind.Terms(nil, q.Where)
 	if changesRowCount || q.Lock != nil || q.IsVolatile() || slices.ContainsFunc(terms, hasSubquery) {
 		return nil

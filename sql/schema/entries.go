@@ -17,7 +17,8 @@ func Covers(t *Table, i *Index, skipped uint64) bool {
 	for c := range t.Columns {
 		col := &t.Columns[c]
 		isIndexed := slices.Contains(i.Columns, c)
-		canDecode := ((col.inKey || isIndexed) && isInvertible(col.Type)) || (isIndexed && isTimestamp(col.Type))
+		isInEntry := col.inKey || isIndexed
+		canDecode := (isInEntry && isInvertible(col.Type)) || (isIndexed && isTimestamp(col.Type))
 		if skipped>>c&1 == 0 && !canDecode {
 			return false
 		}

@@ -118,7 +118,9 @@ func (st *Store) Status(id base.TxnID, active bool) view.Status {
 	isReportedPartial := slices.ContainsFunc(st.parts[id], isReported) &&
 		slices.ContainsFunc(st.parts[id], func(p part) bool { return p.isRejected })
 	if (v.Split && isSettled) || isReportedPartial {
-		v.Outcome, v.CommitTS, v.Phases = view.OutcomePartial, 0, -1
+		v.Outcome = view.OutcomePartial
+		v.CommitTS = 0
+		v.Phases = -1
 		v.Split = true
 	}
 	return v

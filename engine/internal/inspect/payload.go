@@ -163,7 +163,9 @@ func messagePayload(m msg.Message) view.Payload {
 		return readPayload(base.KeySpan(m.Key), m.ReadTS)
 	case *msg.Scan:
 		p := readPayload(m.Span, m.ReadTS)
-		p.Limit, p.IsReverse, p.Keys = m.Limit, m.Reverse, view.ListOf(m.Keys...)
+		p.Limit = m.Limit
+		p.IsReverse = m.Reverse
+		p.Keys = view.ListOf(m.Keys...)
 		return p
 
 	case *msg.Waiting:

@@ -95,7 +95,8 @@ func (p *Participant) readBatch(m *msg.Scan) (pairs, tombstones []msg.Pair, wait
 		if blocksRead(rec, m.Txn, bound) {
 			return nil, nil, rec
 		}
-		switch v := rec.PackedAt(m.ReadTS); {
+		v := rec.PackedAt(m.ReadTS)
+		switch {
 		case !v.IsAbsent():
 			pairs = append(pairs, msg.Pair{Key: rec.Key, Value: v.Data(), TS: v.TS(), Txn: v.Txn()})
 		case v.TS() != 0:

@@ -35,7 +35,9 @@ func (p *Participant) checkScanUncertainty(m *msg.Scan, reply *msg.ScanReply) {
 	isCertain := func(rec *record) bool {
 		if isUncertain(rec, m.ReadTS, m.UncertaintyLimit) && !isOwnWrite(m, rec.Key) {
 			reply.Failure = uncertainty(rec, m.ReadTS, m.UncertaintyLimit)
-			reply.Pairs, reply.Tombstones, reply.More = nil, nil, false
+			reply.Pairs = nil
+			reply.Tombstones = nil
+			reply.More = false
 		}
 		return reply.Failure.Code == msg.None
 	}

@@ -53,7 +53,10 @@ func (s *statement) sendScan(desc *ranges.Descriptor, out *effect.List) {
 			m.Limit = remaining + deleted
 		}
 	}
-	m.Seq, m.Span, m.ReadTS, m.Reverse = t.seq, s.piece, s.readTS, s.op.Reverse
+	m.Seq = t.seq
+	m.Span = s.piece
+	m.ReadTS = s.readTS
+	m.Reverse = s.op.Reverse
 	m.Header, m.UncertaintyLimit = t.Head(s.Addr), t.uncertainty.limit
 	out.Send(m)
 }

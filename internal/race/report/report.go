@@ -178,8 +178,8 @@ func (r *Report) Clear() {
 }
 
 func (r *Report) isComplete() bool {
-	return r.Failure == "" && r.Untested == nil && r.Races.isComplete() && r.Faults.isComplete() &&
-		r.Replay.isComplete()
+	haveSearchesEnded := r.Races.isComplete() && r.Faults.isComplete() && r.Replay.isComplete()
+	return r.Failure == "" && r.Untested == nil && haveSearchesEnded
 }
 
 // Title returns the name of a command in a suite, and otherwise the command itself.
