@@ -11,6 +11,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/sim"
+	"conclave/engine/internal/wal"
 	"conclave/engine/protocol/repair"
 )
 
@@ -104,10 +105,31 @@ func HasLostRange(w *node.World, id base.RangeID) bool {
 	}
 	replica, _ := w.Replica(id, d.Node)
 	if replica == nil || replica.Raft.IsUninitialized() {
-		return true
+		return !hasUnappliedSplit(w, d.Node, id)
 	}
 	// The replica waits for the source of a finished move, which has left the group.
 	return replica.Raft.Members().To == d.Node
+}
+
+// hasUnappliedSplit reports whether a node has yet to apply the SPLIT that creates a range. A
+// restart forgets the commit index, so the new range may have no replica until the entry commits again.
+func hasUnappliedSplit(w *node.World, at base.NodeID, right base.RangeID) bool {
+	for _, d := range w.Shared.Directory.All() {
+		if w.Group(d.ID) == nil {
+			continue
+		}
+		replica, status := w.Replica(d.ID, at)
+		if replica == nil {
+			continue
+		}
+		for _, entry := range replica.Raft.Log().Entries {
+			split, isSplit := entry.Record.(*wal.Split)
+			if isSplit && split.Right == right && entry.Index > status.CommitIndex {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // maxRoundTrips bounds the round trips within one timeout, which a MOVE or an election needs.
