@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"strconv"
 
-	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -27,7 +26,7 @@ func (bc *balanceChange) begin(l *ledger, st lang.Begin) {
 
 // onResult records the result of a data statement.
 func (bc *balanceChange) onResult(l *ledger, r *session.Result) {
-	if r.Error != nil && r.Error.Code != errcode.Invariant {
+	if !hasTakenEffect(r) {
 		return
 	}
 	switch st := r.Stmt.(type) {

@@ -125,10 +125,11 @@ func TestRecoveryOfAdjacentSpans(t *testing.T) {
 // The checkers must allow what rules D7, D8 and Q8a require.
 func TestRulesOfHeuristicDecisionsAreNoViolations(t *testing.T) {
 	scenarioOf := map[uint64]string{
-		304: "guesses",             // gc keeps many heuristic decisions
-		11:  "replicas-guesses",    // so it does on replicated ranges
-		876: "replicas-guesses",    // no participant is left to ask the anchor
-		194: "three-phase-guesses", // a range that was split forwards COMMIT
+		32000178: "swarm",               // the RESOLVE itself reports the sum that it breaks
+		304:      "guesses",             // gc keeps many heuristic decisions
+		11:       "replicas-guesses",    // so it does on replicated ranges
+		876:      "replicas-guesses",    // no participant is left to ask the anchor
+		194:      "three-phase-guesses", // a range that was split forwards COMMIT
 	}
 	for seed, name := range scenarioOf {
 		i := slices.IndexFunc(scenarios, func(s *scenario) bool { return s.name == name })

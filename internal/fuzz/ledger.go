@@ -77,7 +77,7 @@ func (l *ledger) onResult(sim *simulation, r *session.Result) {
 	if !isClientStatement(r.Stmt) {
 		switch st := r.Stmt.(type) {
 		case lang.Resolve:
-			l.heuristicUsed = l.heuristicUsed || r.Error == nil
+			l.heuristicUsed = l.heuristicUsed || hasTakenEffect(r)
 		case lang.Set:
 			l.gcUsed = l.gcUsed || st.Name == "gc" && st.Word == "on"
 			l.settingsUsed[st.Name+" "+sim.sessions.Setting(st.Name)] = true
@@ -111,6 +111,11 @@ func (l *ledger) onResult(sim *simulation, r *session.Result) {
 	default:
 		l.recordData(r)
 	}
+}
+
+// hasTakenEffect reports whether a statement has run. The error INVARIANT does not undo its statement.
+func hasTakenEffect(r *session.Result) bool {
+	return r.Error == nil || r.Error.Code == errcode.Invariant
 }
 
 // isClientStatement reports whether a statement reads or writes data or controls a transaction.

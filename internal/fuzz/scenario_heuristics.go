@@ -65,7 +65,7 @@ var resolveOften = &scenario{
 type heuristicChecker map[uint64]map[string]bool
 
 func (h heuristicChecker) onResult(_ *simulation, r *session.Result) {
-	if st, is := r.Stmt.(lang.Resolve); is && r.Error == nil {
+	if st, is := r.Stmt.(lang.Resolve); is && hasTakenEffect(r) {
 		txn := uint64(st.Txn)
 		if h[txn] == nil {
 			h[txn] = map[string]bool{}
