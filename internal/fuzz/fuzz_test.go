@@ -122,6 +122,14 @@ func TestRecoveryOfAdjacentSpans(t *testing.T) {
 	}
 }
 
+// In this run a BEGIN returns the violation of an earlier partial commit, and still opens its transaction.
+func TestStatementThatReturnsAViolationHasRun(t *testing.T) {
+	i := slices.IndexFunc(scenarios, func(s *scenario) bool { return s.name == "no-protocol" })
+	if sim := scenarios[i].simulate(32001531); sim.violations != nil {
+		t.Errorf("conclave fuzz --from 32001531 --seeds 1 --subject no-protocol\n%+v", sim.violations)
+	}
+}
+
 // The checkers must allow what rules D7, D8 and Q8a require.
 func TestRulesOfHeuristicDecisionsAreNoViolations(t *testing.T) {
 	scenarioOf := map[uint64]string{

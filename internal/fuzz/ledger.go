@@ -99,7 +99,7 @@ func (l *ledger) onResult(sim *simulation, r *session.Result) {
 	}
 	switch r.Stmt.(type) {
 	case lang.Begin:
-		if r.Error == nil {
+		if hasTakenEffect(r) {
 			l.open[r.Session] = l.entry(r.Txn)
 			l.open[r.Session].startTS = r.Begun.StartTS
 			l.open[r.Session].balance.begin(l, r.Stmt.(lang.Begin))
@@ -161,7 +161,7 @@ func (l *ledger) recordRollback(r *session.Result) {
 	t := l.open[r.Session]
 	waited := l.waiting[r.Session]
 	switch {
-	case r.Error == nil:
+	case hasTakenEffect(r):
 		if t == nil && waited {
 			t = l.byTxn[r.Txn] // an autocommit statement, which gets no further result
 		}
@@ -190,7 +190,7 @@ func (l *ledger) recordData(r *session.Result) {
 		t, autocommit = l.entry(r.Txn), true
 	}
 	key, writes := writtenKey(r.Stmt)
-	if writes && (r.Error == nil || autocommit) {
+	if writes && (hasTakenEffect(r) || autocommit) {
 		t.wrote[key] = true
 	}
 	t.balance.onResult(l, r)

@@ -48,7 +48,7 @@ type priorityChecker map[string]int
 // onResult records the priority of a new transaction, and checks that every queue is in order of
 // priority.
 func (c priorityChecker) onResult(sim *simulation, r *session.Result) {
-	if begin, is := r.Stmt.(lang.Begin); is && r.Error == nil {
+	if begin, is := r.Stmt.(lang.Begin); is && hasTakenEffect(r) {
 		c[r.Txn] = map[string]int{"low": -1, "high": 1}[begin.Priority]
 	}
 	locks, _ := sim.Cluster().LockViews("")
