@@ -1,11 +1,13 @@
 package fuzz
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/engine/view"
 	"conclave/repl/lang"
 	"conclave/repl/session"
@@ -205,7 +207,7 @@ func (sim *simulation) checkGarbageCollected() {
 			sim.exec("ADVANCE 3s") // the watermarks lag (K9)
 		}
 		for _, r := range sim.Cluster().RangeViews() {
-			sim.exec("main: INCR " + r.From + first)
+			sim.increment(r.From + first)
 		}
 	}
 	// On a replicated range a one-phase write keeps its snapshot open, because a new leader may
@@ -232,6 +234,21 @@ func (sim *simulation) checkGarbageCollected() {
 		if s.Name == view.StatTxnTableSize && s.Value > int64(maxRemembered) {
 			sim.fail("gc", "%d finished transactions are still remembered in %d ranges", s.Value, ranges)
 		}
+	}
+}
+
+// increment commits a write of a key. A statement cannot write among the keys of a table, so the engine does that.
+func (sim *simulation) increment(key string) {
+	isReserved := func(r session.Result) bool { return r.Error != nil && r.Error.Code == errcode.Reserved }
+	if !slices.ContainsFunc(sim.exec("main: INCR "+key), isReserved) {
+		return
+	}
+	err := sim.Cluster().Update(context.Background(), func(txn *engine.Txn) error {
+		_, err := txn.Increment(key, 1)
+		return err
+	})
+	if err != nil {
+		sim.fail("availability", "a write of %s fails after healing: %v", key, err)
 	}
 }
 

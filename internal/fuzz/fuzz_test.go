@@ -122,11 +122,18 @@ func TestRecoveryOfAdjacentSpans(t *testing.T) {
 	}
 }
 
-// In this run a BEGIN returns the violation of an earlier partial commit, and still opens its transaction.
-func TestStatementThatReturnsAViolationHasRun(t *testing.T) {
-	i := slices.IndexFunc(scenarios, func(s *scenario) bool { return s.name == "no-protocol" })
-	if sim := scenarios[i].simulate(32001531); sim.violations != nil {
-		t.Errorf("conclave fuzz --from 32001531 --seeds 1 --subject no-protocol\n%+v", sim.violations)
+// The checkers must follow statements that are refused, or that return another statement's error.
+func TestErrorsOfStatementsAreNoViolations(t *testing.T) {
+	scenarioOf := map[uint64]string{
+		32001531: "no-protocol", // a BEGIN returns the violation of a partial commit, and opens its transaction
+		32002988: "statements",  // a run is saved after a scheduled statement with a mistake
+		32005176: "reads",       // no statement may write the ranges that have outcomes to collect
+	}
+	for seed, name := range scenarioOf {
+		i := slices.IndexFunc(scenarios, func(s *scenario) bool { return s.name == name })
+		if sim := scenarios[i].simulate(seed); sim.violations != nil {
+			t.Errorf("conclave fuzz --from %d --seeds 1 --subject %s\n%+v", seed, name, sim.violations)
+		}
 	}
 }
 

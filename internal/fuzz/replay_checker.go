@@ -11,6 +11,7 @@ import (
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
+	"conclave/repl/result"
 	"conclave/repl/session"
 )
 
@@ -26,6 +27,8 @@ const (
 type replayChecker struct {
 	states  map[int]string // by the length of the journal
 	answers []answer
+	// scheduledErrors has the error codes of the scheduled statements that have failed.
+	scheduledErrors []string
 }
 
 // answer is a result as a script can observe it.
@@ -48,6 +51,9 @@ func (c *replayChecker) execute(sim *simulation, st lang.Statement) (results []s
 			results = append(results, *r)
 			renews := r.Error == nil && lang.RowOf(r.Stmt).Does.Has(trait.ReplacesCluster)
 			c.answers = append(c.answers, answer{entries, describeAnswer(r), renews})
+			if r.By == result.ByAfter && r.Error != nil {
+				c.scheduledErrors = append(c.scheduledErrors, r.Error.Code)
+			}
 		})
 	})
 	for i := range results {
@@ -124,10 +130,11 @@ func (c *replayChecker) checkSave(sim *simulation) {
 	if state == "" {
 		state = describeState(replay)
 	}
-	replay.End()
-	switch original := describeState(sim.sessions); {
-	case len(replay.Failures()) > 0:
-		f := replay.Failures()[0]
+	failures := c.endReplay(replay)
+	original := describeState(sim.sessions)
+	switch {
+	case len(failures) > 0:
+		f := failures[0]
 		sim.fail(saveDiffers, "the saved script fails on line %d: %s: %s", f.Line, f.Code, f.Message)
 	case len(want) > 0:
 		sim.fail(saveDiffers, "the saved script does not give the answer %s", want[0])
@@ -135,6 +142,18 @@ func (c *replayChecker) checkSave(sim *simulation) {
 		sim.fail(saveDiffers, "the saved script ends in a different state: %s",
 			describeDifference(state, original))
 	}
+}
+
+// endReplay ends a replay, and returns its failures. A script fails at its end for a mistake in a scheduled
+// statement. A saved run does not, but only its header tells the two apart.
+func (c *replayChecker) endReplay(replay *session.Sessions) []session.Failure {
+	if failures := replay.Failures(); len(failures) > 0 {
+		return failures
+	}
+	replay.End()
+	return slices.DeleteFunc(replay.Failures(), func(f session.Failure) bool {
+		return slices.Contains(c.scheduledErrors, f.Code)
+	})
 }
 
 // savedAnswers returns the answers since the last CLUSTER or RESET that a saved script must repeat.
