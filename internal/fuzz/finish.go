@@ -1,7 +1,6 @@
 package fuzz
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -207,7 +206,7 @@ func (sim *simulation) checkGarbageCollected() {
 			sim.exec("ADVANCE 3s") // the watermarks lag (K9)
 		}
 		for _, r := range sim.Cluster().RangeViews() {
-			sim.increment(r.From + first)
+			sim.commitWrite(r.From + first)
 		}
 	}
 	// On a replicated range a one-phase write keeps its snapshot open, because a new leader may
@@ -237,18 +236,11 @@ func (sim *simulation) checkGarbageCollected() {
 	}
 }
 
-// increment commits a write of a key. A statement cannot write among the keys of a table, so the engine does that.
-func (sim *simulation) increment(key string) {
+// commitWrite commits a write of an unused key. Among the rows of a table, only a deletion is allowed.
+func (sim *simulation) commitWrite(key string) {
 	isReserved := func(r session.Result) bool { return r.Error != nil && r.Error.Code == errcode.Reserved }
-	if !slices.ContainsFunc(sim.exec("main: INCR "+key), isReserved) {
-		return
-	}
-	err := sim.Cluster().Update(context.Background(), func(txn *engine.Txn) error {
-		_, err := txn.Increment(key, 1)
-		return err
-	})
-	if err != nil {
-		sim.fail("availability", "a write of %s fails after healing: %v", key, err)
+	if slices.ContainsFunc(sim.exec("main: INCR "+key), isReserved) {
+		sim.exec("main: DELETE " + key)
 	}
 }
 

@@ -127,7 +127,7 @@ func TestErrorsOfStatementsAreNoViolations(t *testing.T) {
 	scenarioOf := map[uint64]string{
 		32001531: "no-protocol", // a BEGIN returns the violation of a partial commit, and opens its transaction
 		32002988: "statements",  // a run is saved after a scheduled statement with a mistake
-		32005176: "reads",       // no statement may write the ranges that have outcomes to collect
+		32005176: "reads",       // INCR may not write the ranges that have outcomes to collect
 	}
 	for seed, name := range scenarioOf {
 		i := slices.IndexFunc(scenarios, func(s *scenario) bool { return s.name == name })
