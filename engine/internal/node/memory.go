@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/raft"
 	"conclave/engine/internal/sim"
+	"conclave/engine/internal/slab"
 )
 
 // recycler owns the memory of messages and finished transactions. Reusing it keeps the next
@@ -48,7 +49,10 @@ func (r *recycler) reclaim(c Client, events *sim.Sim) {
 		return
 	}
 	r.skipped = 0
-	events.ReleaseHandled()
+	// Only the replies of scans are large enough to be worth the time.
+	if !slab.IsEmpty(&r.arena.Scans) {
+		events.ReleaseHandled()
+	}
 	r.arena.Reset()
 	r.raftMessages.Reset()
 	for i, t := range r.spent {

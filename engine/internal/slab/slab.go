@@ -54,6 +54,9 @@ func grow[T any](s *Slab[T]) {
 	s.all, s.used = make([]T, min(max(1, 2*len(s.all)), limit)), 0
 }
 
+// IsEmpty reports whether New has not been called since the last Reset.
+func IsEmpty[T any](s *Slab[T]) bool { return s.used == 0 }
+
 // Reset frees all structs, so that New reuses their memory.
 func Reset[T any](s *Slab[T]) {
 	if base.Poison {
