@@ -112,7 +112,7 @@ func HasLostRange(w *node.World, id base.RangeID) bool {
 }
 
 // hasUnappliedSplit reports whether a node has yet to apply the SPLIT that creates a range. A
-// restart forgets the commit index, so the new range may have no replica until the entry commits again.
+// restart forgets the commit index, so the range may have no replica until that entry is applied.
 func hasUnappliedSplit(w *node.World, at base.NodeID, right base.RangeID) bool {
 	for _, d := range w.Shared.Directory.All() {
 		if w.Group(d.ID) == nil {
