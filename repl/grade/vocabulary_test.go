@@ -27,11 +27,11 @@ func TestMistakesInARubricAreRefused(t *testing.T) {
 
 func TestReadModifyWritesReadTheirKey(t *testing.T) {
 	for submission, pattern := range map[string]string{
-		"INCR secret 0":                           "op=read key=secret value=7 statement=INCR",
-		"CPUT secret 1 2":                         "op=read key=secret value=7 statement=CPUT",
-		"CPUT secret 7 8":                         "op=read key=secret value=7 statement=CPUT",
-		"INCR new 2":                              "op=read key=new value=NIL",
-		"PUT text x; INCR text":                   "op=read key=text value=x",
+		"INCR secret 0":         "op=read key=secret value=7 statement=INCR",
+		"CPUT secret 1 2":       "op=read key=secret value=7 statement=CPUT",
+		"CPUT secret 7 8":       "op=read key=secret value=7 statement=CPUT",
+		"INCR new 2":            "op=read key=new value=NIL",
+		"PUT text x; INCR text": "op=read key=text value=x",
 		"BEGIN; PUT a 1; GET a; INCR a 2; INCR a": "op=read-own key=a value=3 statement=INCR",
 	} {
 		r := parse(t, "PUT secret 7\n"+taskHeader+"EVENT "+pattern)

@@ -1,6 +1,6 @@
 module conclave/engine/internal/peers
 
-go 1.25.0
+go 1.27.0
 
 require (
 	conclave v0.0.0
