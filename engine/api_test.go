@@ -18,8 +18,6 @@ import (
 
 // The following tests cover documented behaviour of the Go API that no statement can reach.
 
-func ptr(s string) *string { return &s }
-
 func TestInvalidArguments(t *testing.T) {
 	c := kit.Cluster(t, engine.Options{History: true, Trace: 100})
 	begin := func(o engine.TxnOptions) error { _, err := c.Begin(o); return err }
@@ -64,11 +62,11 @@ func TestNoWaitRepeatRunsOnce(t *testing.T) {
 	holder := kit.Begin(t, c, engine.TxnOptions{})
 	kit.Must(t, holder.Lock("a"))
 	x := kit.Begin(t, c, engine.TxnOptions{NoWait: true, Pessimistic: true})
-	if err := x.CompareAndPut("a", ptr("1"), ptr("2")); !errors.Is(err, engine.ErrWaiting) {
+	if err := x.CompareAndPut("a", new("1"), new("2")); !errors.Is(err, engine.ErrWaiting) {
 		t.Fatalf("got %v, want ErrWaiting", err)
 	}
 	kit.Must(t, holder.Rollback())
-	kit.Must(t, x.CompareAndPut("a", ptr("1"), ptr("2")))
+	kit.Must(t, x.CompareAndPut("a", new("1"), new("2")))
 	kit.Commit(t, x)
 
 	holder = kit.Begin(t, c, engine.TxnOptions{})

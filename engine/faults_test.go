@@ -63,7 +63,7 @@ func TestReplicatedCoordinatorCrashDoesNotBlock(t *testing.T) {
 		{"decision.logged", "committed", engine.ErrOutcomeUnknown},
 		{"client.told decision.sent.first decision.sent acks.in", "committed", nil},
 	} {
-		for _, point := range strings.Fields(row.points) {
+		for point := range strings.FieldsSeq(row.points) {
 			for i := range 3 * len(timings) {
 				coordinator := fmt.Sprint("n", 1+i%3)
 				t.Run(fmt.Sprint(point, "/", i), func(t *testing.T) {
@@ -85,7 +85,7 @@ func TestReplicatedCoordinatorCrashDoesNotBlock(t *testing.T) {
 }
 
 func TestCommitSurvivesLeaderCrash(t *testing.T) {
-	for _, point := range strings.Fields(`prepare.received prepare.appended prepare.logged vote.sent
+	for point := range strings.FieldsSeq(`prepare.received prepare.appended prepare.logged vote.sent
 		decision.received decision.applied ack.sent entry.appended entry.committed entry.received
 		entry.logged`) {
 		for i := range 8 * len(timings) {
@@ -104,7 +104,7 @@ func TestCommitSurvivesLeaderCrash(t *testing.T) {
 }
 
 func TestCrashDuringMove(t *testing.T) {
-	for _, point := range strings.Fields(`move.snapshot move.caught-up move.switched entry.appended
+	for point := range strings.FieldsSeq(`move.snapshot move.caught-up move.switched entry.appended
 		entry.committed entry.received entry.logged election.started vote.cast election.won`) {
 		for i := range 8 * len(timings) {
 			replicas, victim, nth := 1+i%2*2, []string{"n1", "n4"}[i/2%2], 1+i/4%2

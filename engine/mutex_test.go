@@ -242,8 +242,8 @@ func TestBeginIsNotStarvedOnOneCore(t *testing.T) {
 // takesMutex calls a method with zero values while c is locked, and reports whether it waits.
 func takesMutex(c *Cluster, method reflect.Value) bool {
 	var args []reflect.Value
-	for i := range method.Type().NumIn() {
-		args = append(args, reflect.Zero(method.Type().In(i)))
+	for in := range method.Type().Ins() {
+		args = append(args, reflect.Zero(in))
 	}
 	call := method.Call
 	if method.Type().IsVariadic() {

@@ -139,7 +139,7 @@ func (r *viewRun) checkHistory() {
 	if r.isDurable() && r.options.KeepVersions {
 		var stored []HistoryItem
 		for _, v := range r.VersionViews("") {
-			stored = append(stored, HistoryItem{Key: v.Key, Value: v.Value, None: v.Deleted, Version: HistoryVersion{Txn: v.Txn, TS: v.CommitTS}})
+			stored = append(stored, HistoryItem{Key: v.Key, Value: v.Value, None: v.Deleted, Txn: v.Txn, TS: v.CommitTS})
 		}
 		r.expect("the history installs each version once", len(h.Installs), len(stored))
 		for _, install := range h.Installs {

@@ -41,7 +41,7 @@ func (f *testFailure) verdict() verdict.Verdict { return verdict.OfError(f.Code)
 
 // fileFailure returns a failure that concerns a whole script.
 func fileFailure(code, message string) *testFailure {
-	return &testFailure{Failure: session.Failure{Code: code, Message: message}, text: message}
+	return &testFailure{Code: code, Message: message, text: message}
 }
 
 // Test implements `conclave test`. It runs each script silently on a fresh cluster, prints one line

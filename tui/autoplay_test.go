@@ -44,7 +44,7 @@ func TestMessagesMoveWhilePlaying(t *testing.T) {
 		if s.m.driver.Sessions().Cluster().Now() != now {
 			break
 		}
-		for _, line := range strings.Split(s.screen(), "\n") {
+		for line := range strings.SplitSeq(s.screen(), "\n") {
 			if strings.Contains(line, "PREPARE joe") {
 				moved[line] = true
 			}

@@ -104,7 +104,7 @@ func TestReplicasShowEveryRecordThroughAnElection(t *testing.T) {
 func TestOldRecordsDoNotDisplaceTheReplicas(t *testing.T) {
 	t.Parallel()
 	s := newHarness(t, "", 120, 40).enter("CLUSTER REPLICAS 3")
-	for _, key := range strings.Fields("a b c d e f") {
+	for key := range strings.FieldsSeq("a b c d e f") {
 		s.enter("PUT " + key + " 1")
 	}
 	s.enter("BEGIN; PUT a 2").partShows("n1", "replicas", "r1 LEADER", "r2 follower", "r3 follower")

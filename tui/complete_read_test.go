@@ -280,7 +280,7 @@ func wrappedRows(text string, width int) int {
 	const indent = 2
 	numRows := 1
 	x := len(text) - len(strings.TrimLeft(text, " "))
-	for _, word := range strings.Fields(text) {
+	for word := range strings.FieldsSeq(text) {
 		if x > 0 && x+phrase.Width(word) > width {
 			numRows++
 			x = indent

@@ -278,7 +278,7 @@ func TestWaysToAnswer(t *testing.T) {
 		":PUT\ta\t1 enter": "committed",
 	} {
 		s := newHarness(t, script, 120, 40).press("space").shows("first?").hides("bob")
-		for _, k := range strings.Split(keys, " ") {
+		for k := range strings.SplitSeq(keys, " ") {
 			s.press(strings.ReplaceAll(k, "\t", " "))
 		}
 		s.shows(want)

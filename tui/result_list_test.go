@@ -63,7 +63,7 @@ func TestLookingAtResultsChangesNothing(t *testing.T) {
 		s := withWork(t).enter("WAL n1").press(opening[:len(opening)-1]...)
 		wantScreen, wantRun := s.screen(), s.run()
 		s.press("@", "up")
-		for _, key := range strings.Fields("space n b B g p u v P R K y D ! * > z E 1 tab : # + left right e1: space") {
+		for key := range strings.FieldsSeq("space n b B g p u v P R K y D ! * > z E 1 tab : # + left right e1: space") {
 			s.press(key)
 		}
 		s.press("esc", "pgup", "pgup", "pgup", "pgdown").ctrl(tea.KeyCtrlO).ctrl(tea.KeyCtrlL).paste("PUT x 1\n")

@@ -202,7 +202,7 @@ func TestTimelineShowsExplicitBegins(t *testing.T) {
 	} {
 		s := newHarness(t, "", 120, 40)
 		s.ticks = 1000
-		for _, line := range strings.Split(lines, "\n") {
+		for line := range strings.SplitSeq(lines, "\n") {
 			s.press(line, "enter")
 		}
 		s.shows(want, "┌ w1(A)", "└ c2").hides("┌ b1")

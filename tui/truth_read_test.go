@@ -360,7 +360,7 @@ var (
 
 func readMermaid(text string) (p reading) {
 	names := map[string]string{}
-	for _, line := range strings.Split(text, "\n") {
+	for line := range strings.SplitSeq(text, "\n") {
 		if m := mermaidActor.FindStringSubmatch(line); m != nil {
 			names[m[1]] = m[2]
 		} else if m := mermaidArrow.FindStringSubmatch(line); m != nil {
@@ -450,8 +450,8 @@ var raftArrow = regexp.MustCompile(
 func readRaftArrows(screen string) (rows [][]item) {
 	for _, m := range raftArrow.FindAllStringSubmatch(screen, -1) {
 		var row []item
-		for _, from := range strings.Fields(m[1]) {
-			for _, to := range strings.Fields(m[3]) {
+		for from := range strings.FieldsSeq(m[1]) {
+			for to := range strings.FieldsSeq(m[3]) {
 				row = append(row, item{form: whole, from: from, to: to, label: m[2]})
 			}
 		}

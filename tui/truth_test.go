@@ -321,7 +321,7 @@ func doubleLineFaults(picture string) (faults []string) {
 	if !cardTitle.MatchString(picture) {
 		picture = strings.ReplaceAll(picture, "║ in doubt", "")
 	}
-	for _, line := range strings.Split(picture, "\n") {
+	for line := range strings.SplitSeq(picture, "\n") {
 		rows = append(rows, []rune(line))
 	}
 	cell := func(x, y int) rune {

@@ -145,7 +145,7 @@ func (p *pageModel) lessonView(script *drive.Script, caption []string) *webpage.
 	heading := lesson.Of(script.Name, script.Source())
 	step := &p.dash.scene.Step
 	l := &webpage.Lesson{
-		Place:  webpage.Place{Step: step.Number, Answers: p.dash.questions.answers},
+		Step: step.Number, Answers: p.dash.questions.answers,
 		Number: heading.Number, Title: cmp.Or(heading.Title, heading.Name), Steps: step.Count,
 		HasEnded: p.dash.questions.isFinished(), IsOffScript: p.dash.scene.OffScript,
 	}

@@ -60,7 +60,7 @@ func collect(trace []engine.TraceView, txn uint64, name func(uint64) string) *co
 		downAtStart:   map[string]bool{},
 		citedMessages: map[uint64]bool{},
 		chain:         findProbeChain(trace, txn),
-		waitState:     waitState{holders: map[string][]uint64{}},
+		holders:       map[string][]uint64{},
 	}
 	for _, m := range model.Messages {
 		if col.isCited(m.Sent.Seq) || (m.Failure != nil && col.isCited(m.Failure.Seq)) {

@@ -252,7 +252,7 @@ func (t *Txn) node(name string) *node {
 // participant returns the participant of a range, which it adds if necessary.
 func (t *Txn) participant(rng string) *Participant {
 	if t.ByRange[rng] == nil {
-		t.ByRange[rng] = &Participant{Actor: Actor{Range: rng}, voteForOlderLog: map[string]*Event{}}
+		t.ByRange[rng] = &Participant{Range: rng, voteForOlderLog: map[string]*Event{}}
 		t.Participants = append(t.Participants, t.ByRange[rng])
 	}
 	return t.ByRange[rng]

@@ -30,11 +30,9 @@ func TestReplayDemo(t *testing.T) {
 	var group sync.WaitGroup
 	defer group.Wait()
 	for _, path := range []string{"demo.tape", "examples/record.tape"} {
-		group.Add(1)
-		go func() {
-			defer group.Done()
+		group.Go(func() {
 			t.Run(filepath.Base(path), func(t *testing.T) { replayTape(t, path, bin) })
-		}()
+		})
 	}
 }
 

@@ -137,10 +137,10 @@ func minimize(t *testing.T, m enginetest.Mutant, text string) string {
 	lines := strings.SplitAfter(text, "\n")
 	for again := true; again; {
 		again = false
-		for i := len(lines) - 1; i >= 0; i-- {
+		for i, line := range slices.Backward(lines) {
 			less := slices.Delete(slices.Clone(lines), i, i+1)
-			if !strings.HasPrefix(lines[i], "#") && killsMutant(t, m, strings.Join(less, "")) {
-				lines, again = less, lines[i] != "" && lines[i] != "\n"
+			if !strings.HasPrefix(line, "#") && killsMutant(t, m, strings.Join(less, "")) {
+				lines, again = less, line != "" && line != "\n"
 			}
 		}
 	}
@@ -161,7 +161,7 @@ func countStatements(text string) (n int) {
 func runScript(t *testing.T, text string) (failures []session.Failure, found []violation) {
 	t.Helper()
 	sim := general.newSimulationWith(session.Config{Policy: session.KeepGoing, Trace: traceKept})
-	for _, line := range strings.Split(text, "\n") {
+	for line := range strings.SplitSeq(text, "\n") {
 		sim.exec(line)
 	}
 	if sim.engineFailed {
@@ -268,7 +268,7 @@ func TestTry(t *testing.T) {
 		}
 	}
 	p := general.newSimulationWith(session.Config{Policy: session.KeepGoing, Trace: traceKept})
-	for _, line := range strings.Split(string(src), "\n") {
+	for line := range strings.SplitSeq(string(src), "\n") {
 		p.exec(line)
 	}
 	t.Logf("\n%s\n%+v\n%+v", transcript(p), p.violations, append(p.sessions.Failures(), p.sessions.End().Failures...))

@@ -133,7 +133,7 @@ func readCorrections(t *testing.T, path string) map[string]bool {
 		}
 		for line := range strings.SplitSeq(paragraph, "\n") {
 			if !strings.HasPrefix(line, "#") {
-				for _, run := range strings.Fields(line) {
+				for run := range strings.FieldsSeq(line) {
 					isListed[run] = true
 				}
 			}

@@ -224,7 +224,7 @@ var healedBy = map[string][]string{
 // removeIdleHealing removes the healing statements that have no fault to heal, as long as the
 // script still fails.
 func (s *shrinker) removeIdleHealing(lines []string) []string {
-	for i := len(lines) - 1; i >= 0; i-- {
+	for i := range slices.Backward(lines) {
 		if less := slices.Delete(slices.Clone(lines), i, i+1); isIdleHealing(lines, i) && s.fails(less) {
 			lines = less
 		}

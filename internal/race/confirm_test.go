@@ -124,7 +124,7 @@ func TestViolatedInvariantIsReportedOnce(t *testing.T) {
 func TestRepeatedFindingsAndNotes(t *testing.T) {
 	x := &explorer{report: &report.Report{Commands: []string{"x"}}}
 	for _, text := range []string{"A:conflict@1", "A:conflict@2", "A:deadlock@1", "A:deadlock@2", "A"} {
-		v := &verdict{cause: []string{"t"}, Finding: report.Finding{Kind: report.Fault, Schedule: *schedule(text)}}
+		v := &verdict{cause: []string{"t"}, Kind: report.Fault, Schedule: *schedule(text)}
 		if !x.isKnown(v) {
 			x.report.Findings = append(x.report.Findings, &v.Finding)
 		}

@@ -19,7 +19,6 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"conclave/internal/race/outcome"
-	"conclave/internal/race/report"
 	"conclave/internal/race/search"
 	"conclave/repl"
 	"conclave/util/testutil/pgtest"
@@ -221,7 +220,7 @@ func TestNoVerdictWithPostgres(t *testing.T) {
 		t.Errorf("want a note about a lock outside the database, got %+v", r)
 	}
 	r = race(t, Options{Commands: programs("in_procedure"), Upstream: &url, Only: "faults",
-		Policy: report.Policy{FailOn: []string{"incomplete"}}})
+		FailOn: []string{"incomplete"}})
 	if r.Code != 1 || r.Complete || !strings.Contains(fmt.Sprint(r.Notes), `could not be injected`) {
 		t.Errorf("want a note about the faults that are skipped, got %+v", r)
 	}
@@ -302,7 +301,7 @@ func TestAcceptWithPostgres(t *testing.T) {
 		t.Errorf("with both accepted: %+v", r)
 	}
 	for failOn, code := range map[string]int{"conflict": 1, "error": 0, "incomplete": 0} {
-		opts := Options{Commands: programs("optimistic"), Only: "races", Policy: report.Policy{FailOn: []string{failOn}}}
+		opts := Options{Commands: programs("optimistic"), Only: "races", FailOn: []string{failOn}}
 		if r := race(t, opts); r.Code != code {
 			t.Errorf("--fail-on %s: %+v", failOn, r)
 		}

@@ -14,8 +14,6 @@ import (
 	"time"
 
 	"golang.org/x/text/encoding/unicode"
-
-	"conclave/internal/race/report"
 )
 
 // writeSuite writes a suite into a new folder, beside a copy of the programs.
@@ -148,7 +146,7 @@ func TestFlagsFollowTheSuite(t *testing.T) {
 		return Options{
 			Init: list(), Setup: list(), Invariants: list(), Ignore: list(), App: text, Ready: text, Upstream: &text,
 			Only: text, Save: path, JUnit: path, Timeout: time.Duration(n), TimeLimit: time.Duration(n),
-			Preemptions: &n, Policy: report.Policy{Accept: list(), FailOn: list()},
+			Preemptions: &n, Accept: list(), FailOn: list(),
 		}
 	}
 	suite, onlySuite := filled("suite", 1), Options{}

@@ -131,10 +131,10 @@ func TestPercentileAccuracy(t *testing.T) {
 func TestInvalidFlags(t *testing.T) {
 	for _, b := range []*benchCmd{
 		{config: smallConfig("read"), name: "unknown"},
-		{config: config{nodes: 100, clients: 1, keys: 1000, time: 1}, name: "read"},
-		{config: config{nodes: 3, clients: 0, keys: 1000, time: 1}, name: "read"},
-		{config: config{nodes: 3, clients: 1, keys: 1, time: 1}, name: "read"},
-		{config: config{nodes: 3, clients: 1, keys: 1000}, name: "read"},
+		{nodes: 100, clients: 1, keys: 1000, time: 1, name: "read"},
+		{nodes: 3, clients: 0, keys: 1000, time: 1, name: "read"},
+		{nodes: 3, clients: 1, keys: 1, time: 1, name: "read"},
+		{nodes: 3, clients: 1, keys: 1000, name: "read"},
 	} {
 		if b.validate() == nil {
 			t.Errorf("%+v was accepted", b)

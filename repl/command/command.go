@@ -193,7 +193,7 @@ func (t *Table) helpOnTopic(o *repl.Options, words []string) int {
 // parseTopic returns the argument of the statement HELP with the given words, or "" if HELP refuses them.
 func parseTopic(words []string) string {
 	line := "HELP"
-	for _, word := range strings.Fields(strings.Join(words, " ")) {
+	for word := range strings.FieldsSeq(strings.Join(words, " ")) {
 		line += " " + strconv.Quote(word)
 	}
 	stmts, _ := lang.ParseLine(line, 1)

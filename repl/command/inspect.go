@@ -65,8 +65,7 @@ func runInspect(o *repl.Options, args []string) int {
 
 // messageOf returns the sentence of an engine's error, without the name of its kind.
 func messageOf(err error) string {
-	var e *engine.Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*engine.Error](err); ok {
 		return e.Message
 	}
 	return err.Error()

@@ -80,7 +80,7 @@ func (t *Table) man(o *repl.Options) string {
 // synopsis returns the indented lines at the start of the root command's help.
 func synopsis(help string) string {
 	var out []string
-	for _, line := range strings.Split(strings.TrimLeft(help, "\n"), "\n") {
+	for line := range strings.SplitSeq(strings.TrimLeft(help, "\n"), "\n") {
 		if !strings.HasPrefix(line, "  ") {
 			break
 		}
@@ -93,7 +93,7 @@ func (p *manPage) section(name string) { p.WriteString(".SH " + name + "\n") }
 
 // prose writes filled paragraphs. Indented paragraphs are written verbatim.
 func (p *manPage) prose(text string) {
-	for _, par := range strings.Split(strings.Trim(text, "\n"), "\n\n") {
+	for par := range strings.SplitSeq(strings.Trim(text, "\n"), "\n\n") {
 		if strings.HasPrefix(par, " ") {
 			p.block(par)
 			continue

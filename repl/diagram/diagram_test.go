@@ -74,7 +74,7 @@ func checkDiagram(t testing.TB, d *diagram.Diagram) {
 	t.Helper()
 	for _, w := range []int{1, 10, 24, 39, 40, 74, 80, 120, 200} {
 		text := d.Text(w)
-		for _, line := range strings.Split(text, "\n") {
+		for line := range strings.SplitSeq(text, "\n") {
 			if n := cells.StringWidth(line); n > w {
 				t.Errorf("%d cells of %d: %q", n, w, line)
 			}

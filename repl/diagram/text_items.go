@@ -153,7 +153,7 @@ type labelLine struct {
 func wrapLabel(label string, x, w int) (lines []labelLine) {
 	const maxLines = 4
 	var words []string
-	for _, word := range strings.Fields(label) {
+	for word := range strings.FieldsSeq(label) {
 		if phrase.Width(word) > w {
 			words = append(words, strings.SplitAfter(word, ".")...)
 		} else {

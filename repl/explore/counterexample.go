@@ -144,7 +144,7 @@ func (s *search) finalChecks(run *runner) []string {
 // render returns the complete script, including the setup.
 func (w *scriptWriter) render(run *runner, violation string) string {
 	var b strings.Builder
-	for _, l := range strings.Split("Found by conclave explore: "+violation, "\n") {
+	for l := range strings.SplitSeq("Found by conclave explore: "+violation, "\n") {
 		fmt.Fprintf(&b, "# %s\n", lang.Escape(l))
 	}
 	for _, l := range w.program.setupLines(run) {

@@ -200,7 +200,7 @@ func (r *Report) textWithoutLimits() string {
 		line("%s blocked. For example, after %s:",
 			phrase.Count(r.blocked, "terminal state is", "terminal states are"),
 			phrase.Count(r.blockedAt, "transition"))
-		for _, l := range strings.Split(strings.TrimSpace(r.blockedWhy), "\n") {
+		for l := range strings.SplitSeq(strings.TrimSpace(r.blockedWhy), "\n") {
 			line("  %s", l)
 		}
 	}
@@ -391,7 +391,7 @@ func (r *Report) writeVerdict(b *strings.Builder, line func(string, ...any)) {
 			lang.Escape(strings.TrimSuffix(r.Wrong, ".")))
 		line("Counterexample:")
 		line("")
-		for _, l := range strings.Split(strings.TrimSpace(r.Script), "\n") {
+		for l := range strings.SplitSeq(strings.TrimSpace(r.Script), "\n") {
 			b.WriteString("  " + l + "\n")
 		}
 	case r.Unfired != "":

@@ -43,5 +43,5 @@ func readKeys(c *cursor) Stmt {
 	if !star || strings.ContainsAny(prefix, `*?[\`) {
 		c.failf(at, "KEYS accepts * or a prefix followed by *: SCAN from to reads any range of keys")
 	}
-	return Scan{Span: Span{IsPrefix: prefix != "", Prefix: prefix}}
+	return Scan{IsPrefix: prefix != "", Prefix: prefix}
 }

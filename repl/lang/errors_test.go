@@ -243,7 +243,7 @@ GET a => 1; => 1`
 
 // TestInvalidLines checks lines that must not parse, whatever the message.
 func TestInvalidLines(t *testing.T) {
-	for _, line := range strings.Split(invalidLines, "\n") {
+	for line := range strings.SplitSeq(invalidLines, "\n") {
 		if stmts, errs := ParseLine(line, 1); len(errs) == 0 {
 			t.Errorf("%q parses: %v", line, stmts)
 		}

@@ -53,7 +53,7 @@ func (r *Row) compile() {
 	}
 	b := binder{fields: reflect.VisibleFields(reflect.TypeOf(r.Stmt)), taken: map[string]bool{}}
 	r.syntax = &element{isChoice: true}
-	for _, line := range strings.Split(r.Form, "\n") {
+	for line := range strings.SplitSeq(r.Form, "\n") {
 		_, args, _ := strings.Cut(line, " ")
 		b.rest = splitForm(args)
 		r.syntax.parts = append(r.syntax.parts, b.alternatives())
@@ -279,8 +279,7 @@ func (e *element) computeFollow(after []*element) {
 			l.unquotedOnly = true
 		}
 	}
-	for i := len(e.parts) - 1; i >= 0; i-- {
-		p := e.parts[i]
+	for _, p := range slices.Backward(e.parts) {
 		p.computeFollow(after)
 		switch {
 		case e.isChoice:

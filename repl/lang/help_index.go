@@ -156,7 +156,7 @@ func helpSynonym(word string) string {
 		return ""
 	}
 	parts := []string{upper(word) + " is called " + equivalent + " in conclave."}
-	for _, statement := range strings.Split(equivalent, " or ") {
+	for statement := range strings.SplitSeq(equivalent, " or ") {
 		first, _, _ := strings.Cut(statement, " ")
 		parts = append(parts, helpStatement(first))
 	}

@@ -37,7 +37,7 @@ func TestReleasedTopics(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, word := range strings.Fields(string(src)) {
+	for word := range strings.FieldsSeq(string(src)) {
 		if topic, text := typeHelp(t, word); topic != word || text == "" {
 			t.Errorf("HELP %s is the topic %q, with text %q", word, topic, text)
 		}

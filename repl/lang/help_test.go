@@ -130,7 +130,7 @@ func TestTopics(t *testing.T) {
 			strings.ReplaceAll(text, "\n", "") {
 			t.Errorf("HELP %s: %q", w, text)
 		}
-		for _, line := range strings.Split(text, "\n") {
+		for line := range strings.SplitSeq(text, "\n") {
 			if phrase.Width(line) > helpWidth || strings.TrimRight(line, " ") != line {
 				t.Errorf("HELP %s: a line that does not fit: %q", w, line)
 			}

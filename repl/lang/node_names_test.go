@@ -42,7 +42,7 @@ func TestClusterWithNames(t *testing.T) {
 			t.Errorf("%s: got %s, want %s", line, got, want)
 		}
 	}
-	for _, name := range strings.Fields("n2 Node7 node2 node-2 T1 r1 m1 client Main all LEADER coordinator clear at table nil") {
+	for name := range strings.FieldsSeq("n2 Node7 node2 node-2 T1 r1 m1 client Main all LEADER coordinator clear at table nil") {
 		if _, errs := ParseLine("CLUSTER NODES a "+name, 1); errs == nil {
 			t.Errorf("a node can be called %s", name)
 		}

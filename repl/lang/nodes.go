@@ -18,7 +18,7 @@ func (s Recover) Nodes() []NodeID { return nodeList(s.Node, s.Others) }
 
 func nodeList(first NodeID, others string) []NodeID {
 	list := []NodeID{first}
-	for _, word := range strings.Fields(others) {
+	for word := range strings.FieldsSeq(others) {
 		id, _ := parseNode(word)
 		list = append(list, id)
 	}

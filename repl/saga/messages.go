@@ -113,8 +113,7 @@ func sentence(err error) string {
 
 // errorKind returns the sentinel of an engine error, or else err itself.
 func errorKind(err error) error {
-	var engineErr *engine.Error
-	if errors.As(err, &engineErr) {
+	if engineErr, ok := errors.AsType[*engine.Error](err); ok {
 		return engineErr.Kind
 	}
 	return err

@@ -110,7 +110,7 @@ func (cs *clientSet) resolve(name string) (*client, []string) {
 func (cs *clientSet) find(name string) *client { return cs.byName[name] }
 
 func (cs *clientSet) add(name string) *client {
-	c := &client{Client: stmt.Client{Name: name}}
+	c := &client{Name: name}
 	cs.all = append(cs.all, c)
 	cs.byName[name] = c
 	cs.hasTxnName = cs.hasTxnName || phrase.Session(name) != name

@@ -135,6 +135,6 @@ func (h *host) Report(service string, st lang.Stmt, at Place, fill func(*Result)
 }
 
 func (h *host) Lease(service string, txn Txn) {
-	c := &client{Client: stmt.Client{Name: service, Txn: txn}}
+	c := &client{Name: service, Txn: txn}
 	h.leases.add(c, h.store.Now(), h.settings.Keepalive)
 }

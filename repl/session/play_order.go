@@ -29,7 +29,7 @@ func (p player) recordStep(step play.Step, id uint64) {
 // abort of a deadlock victim.
 func (p player) recordEnd(kind byte, number int, id uint64) {
 	p.sess.play.queue.Order.Add(play.Effect{
-		Step: play.Step{Kind: kind, Txn: number}, TxnID: id,
+		Kind: kind, Txn: number, TxnID: id,
 		Event: p.sess.cluster.TraceTotal(),
 	})
 	p.sess.play.isReported = false

@@ -110,7 +110,7 @@ func (run *adviceRun) anyKey() string { return run.oneOf("bob", "mia", "zoe") }
 
 // enter runs the statements of a line until one fails or waits, and returns the last result.
 func (run *adviceRun) enter(line string) (last *Result) {
-	for _, statement := range strings.Split(line, "; ") {
+	for statement := range strings.SplitSeq(line, "; ") {
 		for _, r := range exec(run.t, run.sessions, statement) {
 			if r.Resumed {
 				run.resumed = &r

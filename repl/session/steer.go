@@ -8,7 +8,6 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
-	"conclave/repl/session/internal/stmt"
 )
 
 // This file is the API for a user interface such as the dashboard, which steps the cluster and
@@ -140,7 +139,7 @@ func (s *Sessions) steer(st lang.Stmt, emit func(*Result)) {
 
 // Look runs an inspection statement on behalf of a user interface. It is not journaled.
 func (s *Sessions) Look(st lang.Stmt) Result {
-	call := &callState{client: &client{Client: stmt.Client{Name: "-"}}, entry: -1,
+	call := &callState{client: &client{Name: "-"}, entry: -1,
 		before: s.counters(), generation: s.generation}
 	call.Result = Result{File: "-", Statement: s.canonical(st), Stmt: st, Names: s.names(), Status: OK, Time: -1}
 	call.finish(s, s.perform(call, st))

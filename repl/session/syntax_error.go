@@ -13,7 +13,6 @@ import (
 	"conclave/repl/lang/trait"
 	"conclave/repl/lang/warning"
 	"conclave/repl/session/internal/errs"
-	"conclave/repl/session/internal/stmt"
 	sqlparse "conclave/sql/parse"
 	"conclave/util/text/phrase"
 )
@@ -186,7 +185,7 @@ func (cs *clientSet) findOrIdle(name string) *client {
 	if c := cs.find(cmp.Or(name, cs.current.Name)); c != nil {
 		return c
 	}
-	return &client{Client: stmt.Client{Name: name}}
+	return &client{Name: name}
 }
 
 // isRunning reports whether the cluster has a running node of that name.

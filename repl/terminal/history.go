@@ -55,8 +55,7 @@ func OpenHistory(lookup func(string) (string, bool)) (h *History, warning string
 	}
 	if err := h.open(path); err != nil {
 		h.path = ""
-		var pathErr *fs.PathError
-		if errors.As(err, &pathErr) {
+		if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
 			err = fmt.Errorf("%s: %w", pathErr.Path, pathErr.Err)
 		}
 		warning = lang.Escape(fmt.Sprintf(

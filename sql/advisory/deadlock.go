@@ -20,7 +20,7 @@ type Waiter struct {
 // FindVictim returns the index of the last waiter that is in a cycle through a lock of session
 // scope or a side transaction, or -1. The engine breaks all other cycles.
 func FindVictim(waiters []Waiter) int {
-	for i := len(waiters) - 1; i >= 0; i-- {
+	for i := range slices.Backward(waiters) {
 		if IsDeadlocked(waiters, i) {
 			return i
 		}

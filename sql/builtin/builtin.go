@@ -121,11 +121,11 @@ func (r registry) def(names, signature string, call body) (f *Func) {
 	args, result, _ := strings.Cut(signature, "> ")
 	f = &Func{Result: typeNamed(result), Call: call}
 	add := func() {
-		for _, name := range strings.Fields(names) {
+		for name := range strings.FieldsSeq(names) {
 			r[name] = append(r[name], f)
 		}
 	}
-	for _, arg := range strings.Fields(args) {
+	for arg := range strings.FieldsSeq(args) {
 		if arg[0] == '[' {
 			add()
 			f = &Func{Args: slices.Clone(f.Args), Result: f.Result, TakesInt4: f.TakesInt4, Call: call}

@@ -490,7 +490,7 @@ func regexpReplace(c *Context, a []value) (value, *sqlerr.Error) {
 	}
 	// Translate the replacement's \1 and \& to the ${1} and ${0} of package regexp.
 	pairs := []string{"$", "$$", `\\`, `\`, `\&`, "${0}"}
-	for _, digit := range strings.Split("123456789", "") {
+	for digit := range strings.SplitSeq("123456789", "") {
 		pairs = append(pairs, `\`+digit, "${"+digit+"}")
 	}
 	template, count := strings.NewReplacer(pairs...).Replace(a[2].S), 1

@@ -184,7 +184,7 @@ func (m *migrator) migrateStage(e *edit) {
 // deletion returns the write that deletes a key of the old table.
 func (e *edit) deletion(key string) write {
 	isEntry := indexWithEntry(e.before, key) != nil
-	return write{key: key, existed: true, unchecked: true, isEntry: isEntry, rowChange: rowChange{table: e.before}}
+	return write{key: key, existed: true, unchecked: true, isEntry: isEntry, table: e.before}
 }
 
 // visitRows stores each row anew, or checks it and adds it to the new indexes.

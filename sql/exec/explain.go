@@ -410,7 +410,7 @@ func (x *explainer) addIndexWrites(t *schema.Table, i *schema.Index, key string,
 
 // explainDefinition ends the run with the output of EXPLAIN for a change of the schema.
 func explainDefinition(r *Executor) {
-	x, fresh := &explainer{exec: r}, write{exists: true, rowChange: rowChange{isFresh: true}}
+	x, fresh := &explainer{exec: r}, write{exists: true, isFresh: true}
 	if r.root != nil { // CREATE TABLE AS
 		x.walkPlan()
 	}

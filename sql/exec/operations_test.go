@@ -106,8 +106,8 @@ func (s *mapStore) trace(m mode, texts string) (result string) {
 		if u := parse.UtilityOf(st); u != nil { // SET CONSTRAINTS
 			st = u.Query
 		}
-		r := &exec.Run{Job: exec.Job{Statement: st, Catalog: &s.catalog, Txn: &s.txn, Env: &s.env,
-			Cluster: new(exec.Cluster), Poller: new(idlePoller), Drawn: drawn}}
+		r := &exec.Run{Statement: st, Catalog: &s.catalog, Txn: &s.txn, Env: &s.env,
+			Cluster: new(exec.Cluster), Poller: new(idlePoller), Drawn: drawn}
 		r.Start()
 		var ops []string
 		op, err := r.Next(nil)

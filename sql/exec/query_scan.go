@@ -405,7 +405,7 @@ func (r *Executor) openLock(n *plan.Lock) operator {
 	if s == nil {
 		// The input is a join, which keeps its current rows in the slots. Locking reads newer
 		// versions into the same slots, so let the join finish first.
-		l.input.operator = &buffer{input: in, rowList: rowList{slots: n.Slots}}
+		l.input.operator = &buffer{input: in, slots: n.Slots}
 	}
 	return l
 }

@@ -179,8 +179,8 @@ func TestCopyCall(t *testing.T) {
 // Programs that drive a Run themselves may use the names of the first release.
 func TestDeprecatedMethodsOfRun(t *testing.T) {
 	s := modeNamed("snapshot").newStore(t, "CREATE TABLE t (id serial)")
-	r := &exec.Run{Job: exec.Job{Statement: mustParse(t, "SELECT nextval('t_id_seq')"), Catalog: &s.catalog,
-		Txn: new(catalog.Txn)}}
+	r := &exec.Run{Statement: mustParse(t, "SELECT nextval('t_id_seq')"), Catalog: &s.catalog,
+		Txn: new(catalog.Txn)}
 	s.catalog.Begin(r.Txn)
 	r.Start()
 	if op, _ := r.Next(nil); op.Kind != engine.OpIncr || !r.InSideTxn() || r.Inspects() {

@@ -283,7 +283,7 @@ func (u *uniqueCheck) count(r *Executor, key types.Row, prefix string) {
 	has := func(n int) bool { return len(r.pairs) > n && strings.HasPrefix(r.pairs[n].Key, prefix) }
 	if has(0) && has(1) && r.pairs[0].Key != r.pairs[1].Key { // the same values can be checked twice
 		row := spread(key, u.table, u.index.Columns)
-		r.fail(r.duplicate(&write{unique: u.index, rowChange: rowChange{table: u.table, after: row}},
+		r.fail(r.duplicate(&write{unique: u.index, table: u.table, after: row},
 			alreadyHas))
 	}
 	if has(0) {

@@ -173,7 +173,7 @@ func (u *uniqueCheck) runLegacy(r *Executor) {
 	}
 	for _, key := range u.keys {
 		if rows := u.scan.rows[canonicalKey(key)]; len(rows) > 1 {
-			r.fail(r.duplicate(&write{unique: u.index, rowChange: rowChange{table: t, after: rows[0]}}, alreadyHas))
+			r.fail(r.duplicate(&write{unique: u.index, table: t, after: rows[0]}, alreadyHas))
 		}
 	}
 }

@@ -18,7 +18,7 @@ type Attempt struct {
 
 // Try parses src, which starts at the given position, and builds no message.
 func Try(src string, at Pos) Attempt {
-	p := parser{lexer: lexer{rest: src, at: at}, isAttempt: true}
+	p := parser{rest: src, at: at, isAttempt: true}
 	p.parse()
 	if p.needsMore || p.err == nil {
 		return Attempt{IsIncomplete: p.needsMore}

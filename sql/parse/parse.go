@@ -147,7 +147,7 @@ func (p *parser) reset() {
 // names it.
 func Next(src string) (wanted []string, table string) {
 	// No rule accepts the appended NUL, so the parser fails there and lists what it would accept.
-	p := parser{lexer: lexer{rest: src + " \x00", at: Pos{Line: 1, Col: 1}}, trackWanted: true}
+	p := parser{rest: src + " \x00", at: Pos{Line: 1, Col: 1}, trackWanted: true}
 	p.parse()
 	if p.err == nil || p.err.Found != "\x00" {
 		return nil, ""

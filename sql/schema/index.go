@@ -32,7 +32,7 @@ func (t *Table) NewIndex(st *parse.Statement) (Index, *sqlerr.Error) {
 	i.Columns = columns[:len(st.Columns)]
 	isPlain := clause.Include == nil
 	for _, e := range clause.Elements {
-		element := Element{Check: Check{Text: e.Name.Is, Expr: e.Expr}, Collation: e.Collation,
+		element := Element{Text: e.Name.Is, Expr: e.Expr, Collation: e.Collation,
 			Class: e.Class, Desc: e.Desc, NullsFirst: e.NullsFirst}
 		i.Elements = append(i.Elements, element)
 		isPlain = isPlain && e.Expr.IsColumn() && element.options() == ""
@@ -43,7 +43,7 @@ func (t *Table) NewIndex(st *parse.Statement) (Index, *sqlerr.Error) {
 	for _, name := range clause.Include {
 		text := parse.QuoteName(name.Is)
 		i.Elements = append(i.Elements,
-			Element{Check: Check{Text: text, Expr: parse.StoredExpr(text)}, IsIncluded: true})
+			Element{Text: text, Expr: parse.StoredExpr(text), IsIncluded: true})
 	}
 	if isPlain {
 		i.Elements = nil

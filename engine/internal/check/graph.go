@@ -22,7 +22,7 @@ type step struct {
 
 // dependency returns the step for a dependency.
 func dependency(from, to, key int32, kind cycles.Kind) step {
-	return step{Edge: cycles.Edge{From: from, To: to, Key: key, Kind: kind}}
+	return step{From: from, To: to, Key: key, Kind: kind}
 }
 
 // timestampOrder returns the step for a timestamp edge.

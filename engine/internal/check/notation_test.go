@@ -33,7 +33,7 @@ var (
 func parseHistory(t testing.TB, text string, level Level) *History {
 	t.Helper()
 	n := &historyParser{t: t, level: level, txns: map[uint64]*Txn{}, orders: map[string][]uint64{}}
-	for _, word := range strings.Fields(text) {
+	for word := range strings.FieldsSeq(text) {
 		n.parseToken(word)
 	}
 	return n.history()
@@ -86,11 +86,11 @@ func (n *historyParser) parseToken(word string) {
 	}
 	if m := scanNotation.FindStringSubmatch(word); m != nil {
 		op := Op{Kind: Scan, Range: &Range{Lo: m[2], Hi: m[3]}}
-		for _, f := range strings.Split(m[4], ",") {
+		for f := range strings.SplitSeq(m[4], ",") {
 			if i := itemNotation.FindStringSubmatch(f); i != nil {
 				id := number(i[2])
 				op.Found = append(op.Found, Item{
-					Key: i[1], Value: n.lastWritten(id, i[1]), Version: Version{Txn: id},
+					Key: i[1], Value: n.lastWritten(id, i[1]), Txn: id,
 				})
 			}
 		}

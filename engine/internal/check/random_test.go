@@ -173,7 +173,7 @@ func randomHistory(t *rapid.T, levels []Level) *History {
 		writers[key] = rapid.Permutation(writers[key]).Draw(t, "installs")
 		for _, id := range writers[key] {
 			h.Installs = append(h.Installs, Install{"n1", Item{
-				Key: key, Value: fmt.Sprint(id), Version: Version{Txn: id},
+				Key: key, Value: fmt.Sprint(id), Txn: id,
 			}})
 		}
 	}
@@ -212,7 +212,7 @@ func drawReads(
 		for _, key := range keys {
 			if w := from(key); op.Range.Contains(key) && w != 0 {
 				op.Found = append(op.Found, Item{
-					Key: key, Value: fmt.Sprint(w), Version: Version{Txn: w},
+					Key: key, Value: fmt.Sprint(w), Txn: w,
 				})
 			}
 		}

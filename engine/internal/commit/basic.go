@@ -198,7 +198,7 @@ func (b *basic) HandleReply(c *Coordinator, p *txn.Participant, m msg.Message, o
 // endAbort appends END and forgets the transaction (C14).
 func (b *basic) endAbort(c *Coordinator, out *effect.List) {
 	out.Point(crashpoint.AcksIn, c.ID)
-	out.AppendDecision(&wal.AbortEnd{End: wal.End{Txn: c.ID}})
+	out.AppendDecision(&wal.AbortEnd{Txn: c.ID})
 	c.finish(out)
 }
 

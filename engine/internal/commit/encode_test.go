@@ -30,8 +30,8 @@ func newList() *effect.List {
 func TestEveryFieldIsAccountedFor(t *testing.T) {
 	var fields []string
 	for _, of := range []any{Coordinator{}, onePhase{}, twoPhase{}} {
-		for i := range reflect.TypeOf(of).NumField() {
-			fields = append(fields, reflect.TypeOf(of).Field(i).Name)
+		for field := range reflect.TypeOf(of).Fields() {
+			fields = append(fields, field.Name)
 		}
 	}
 	if known := []string{

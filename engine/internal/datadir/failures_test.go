@@ -35,7 +35,7 @@ func failEachOperation(t *testing.T, keepsFailing bool) {
 			isReached = ops.failedOp != ""
 		})
 	}
-	for _, file := range strings.Fields("journal journal.tmp manifest.tmp n1/log n2/log.tmp n2/checkpoint.tmp") {
+	for file := range strings.FieldsSeq("journal journal.tmp manifest.tmp n1/log n2/log.tmp n2/checkpoint.tmp") {
 		for _, op := range []string{"WriteAt", "Sync"} {
 			if name := "db/" + file + " " + op; !failed[name] && !t.Failed() {
 				t.Errorf("%s has never failed", name)

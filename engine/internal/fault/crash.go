@@ -133,8 +133,7 @@ func startError(name string, err error) error {
 	e := &view.Error{
 		Kind: view.ErrCorrupt, Node: name, Message: fmt.Sprintf("%s does not start: %v.", name, err),
 	}
-	var damage *wal.CorruptError
-	if errors.As(err, &damage) {
+	if damage, ok := errors.AsType[*wal.CorruptError](err); ok {
 		e.Message = fmt.Sprintf(
 			"%s does not start: %s/%s is damaged at offset %d, LSN %d. The file is left as it is.",
 			name, name, damage.File, damage.Offset, damage.LSN)

@@ -192,7 +192,7 @@ func (st *Store) exportRange(out sink, d ranges.Descriptor) {
 func itemOf(key string, v base.Version) check.Item {
 	return check.Item{
 		Key: key, Value: v.Value.Data, None: v.Value.Tombstone,
-		Version: check.Version{Txn: uint64(v.Txn), TS: uint64(v.TS)},
+		Txn: uint64(v.Txn), TS: uint64(v.TS),
 	}
 }
 

@@ -39,11 +39,11 @@ func storeWithRecords(t *testing.T, p protocol.ID, records string) *Store {
 				Writes: writes},
 			"other": &wal.Committed{Range: id, Txn: 2, CommitTS: ts, OnePhase: true,
 				Writes: writes},
-			"abort":         &wal.Abort{Preparing: wal.Preparing{Txn: 1}},
+			"abort":         &wal.Abort{Txn: 1},
 			"aborted":       &wal.Aborted{Range: id, Txn: 1},
 			"resolve-abort": &wal.Aborted{Range: id, Txn: 1, Heuristic: true},
 			"end":           &wal.End{Txn: 1},
-			"abort-end":     &wal.AbortEnd{End: wal.End{Txn: 1}},
+			"abort-end":     &wal.AbortEnd{Txn: 1},
 		}[strings.TrimPrefix(name, "unsynced-")]
 		n := st.World.Nodes[id]
 		if name == "down" {

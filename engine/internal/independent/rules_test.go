@@ -175,13 +175,13 @@ func TestIndependentDeliveries(t *testing.T) {
 		{"a record that shares a sync", commit, world{own: logs, syncing: 2}, false},
 		{"no record during a sync", commit, world{own: spread, syncing: 2}, true},
 		{"a sender that is down", commit, world{own: logs, down: 4}, false},
-		{"a coordinator that may crash", commit, world{own: logs, Future: Future{MayCrash: 1}}, false},
-		{"a recipient that may crash", commit, world{own: logs, Future: Future{MayCrash: 2}}, false},
-		{"another participant that may crash", commit, world{own: spread, Future: Future{MayCrash: 3}},
+		{"a coordinator that may crash", commit, world{own: logs, MayCrash: 1}, false},
+		{"a recipient that may crash", commit, world{own: logs, MayCrash: 2}, false},
+		{"another participant that may crash", commit, world{own: spread, MayCrash: 3},
 			false},
 		{"a competing message", commit, world{own: logs, hasCompetitor: true}, false},
-		{"a lock of the only writer", lock, world{Future: Future{OneWriter: true}}, true},
-		{"a commit of the only writer", commit, world{Future: Future{OneWriter: true}}, false},
+		{"a lock of the only writer", lock, world{OneWriter: true}, true},
+		{"a commit of the only writer", commit, world{OneWriter: true}, false},
 		{"a probe with one holder", probe, world{own: writer, messages: []msg.Message{lock}}, true},
 		{"a probe with two writers", probe, world{own: writer, other: writer}, false},
 		{"a probe with a decided writer", probe,
@@ -201,7 +201,7 @@ func TestIndependentDeliveries(t *testing.T) {
 			t.Errorf("%s: independent is %t", test.rule, got)
 		}
 	}
-	r := world{Future: Future{MayCrash: 1}}.rules()
+	r := world{MayCrash: 1}.rules()
 	if !r.SendIndependent(1, commit) || r.SendIndependent(2, commit) ||
 		r.SendIndependent(2, of(1, &msg.Ack{})) {
 		t.Error("only a send to another node that stays up is independent whatever its delivery does")
@@ -227,20 +227,20 @@ func TestIndependentSteps(t *testing.T) {
 		{"an end before a coordinator's allocation", ends, world{other: fakeTxn{mayDraw: true}}, false},
 		{"an end before a ONEPHASE arrives", ends, world{messages: onePhase}, false},
 		{"an end before a queued ONEPHASE", ends, world{part: fakeRange{queued: onePhase}}, false},
-		{"an end with one writer", ends, world{Future: Future{TakesTimestamp: true, OneWriter: true}},
+		{"an end with one writer", ends, world{TakesTimestamp: true, OneWriter: true},
 			true},
 		{"the last transaction's allocation", draws, world{}, true},
 		{"an allocation before another's end", draws, world{numOthers: 1}, false},
 		{"two allocations", draws, world{Future: willDraw}, false},
 		{"two allocations with one writer", draws,
-			world{Future: Future{TakesTimestamp: true, OneWriter: true}}, false},
+			world{TakesTimestamp: true, OneWriter: true}, false},
 		{"a remote request is a separate event",
 			sends(Request{Span: remote, Writes: true, IsLast: true}),
 			world{other: reader, Future: willDraw}, true},
 		{"a local request meets its conflicts",
 			sends(Request{Span: remote}, Request{Span: local, Writes: true}), world{other: reader}, false},
 		{"the only writer's lock meets none", sends(Request{Span: local, Writes: true}),
-			world{other: reader, Future: Future{OneWriter: true}}, true},
+			world{other: reader, OneWriter: true}, true},
 		{"a local request that must be remote", sends(Request{Span: local, MustBeRemote: true}),
 			world{}, false},
 		{"a last local request ends it",

@@ -117,7 +117,7 @@ var tracedMessages = []struct {
 	{&msg.Probe{Path: waitPath}, "PROBE T3 → T12 → T1", ofPath},
 	{&msg.HolderProbe{Path: waitPath}, "CHASE T3 → T12 → T1", ofPath},
 	{&msg.Victim{Cycle: waitPath}, "VICTIM T3 → T12 → T1", ofPath},
-	{&msg.Validate{Batch: msg.Batch{Locks: make([]base.HeldLock, 65)}}, "VALIDATE", payload{}},
+	{&msg.Validate{Locks: make([]base.HeldLock, 65)}, "VALIDATE", payload{}},
 	{&msg.ValidateReply{}, "VALIDATED yes", payload{}},
 	{&msg.ValidateReply{Failure: conflict}, "VALIDATED no: newer version", ofConflict},
 
@@ -211,13 +211,13 @@ var tracedRecords = []struct {
 	want   payload
 }{
 	{&wal.Preparing{Participants: twoRanges}, "PREPARING r3, r1", "", payload{Ranges: rangeNames}},
-	{&wal.Abort{Preparing: wal.Preparing{Participants: twoRanges}}, "ABORT r3, r1", "",
+	{&wal.Abort{Participants: twoRanges}, "ABORT r3, r1", "",
 		payload{Ranges: rangeNames}},
 	{&wal.PreparedTxn{Name: "p", Participants: twoRanges}, "PROMISED p r3, r1", "",
 		payload{Name: "p", Ranges: rangeNames}},
 	{&wal.Commit{StartTS: 3, CommitTS: 7, Participants: twoRanges}, "COMMIT @7 r3, r1", "",
 		payload{CommitTS: 7, Ranges: rangeNames}},
-	{&wal.AnchorCommit{Committed: wal.Committed{StartTS: 3, CommitTS: 7}, Participants: twoRanges},
+	{&wal.AnchorCommit{StartTS: 3, CommitTS: 7, Participants: twoRanges},
 		"COMMIT @7 r3, r1", "commit @7", payload{CommitTS: 7, Ranges: rangeNames}},
 	{&wal.Prepared{Writes: []base.Write{{Key: "a", Value: base.Value{Tombstone: true}}}},
 		"PREPARED a deleted", "prepare a deleted",

@@ -23,7 +23,7 @@ import (
 // Every type in the package that has a Kind method must have an encoding.
 func TestEveryMessageHasAnEncoding(t *testing.T) {
 	var encodings []string
-	for k := kind(0); k < kindLimit; k++ {
+	for k := range kindLimit {
 		m := newMessage(k)
 		if m == nil {
 			if k != 0 {
@@ -201,8 +201,8 @@ func fill(t *rapid.T, v reflect.Value) {
 	case reflect.String:
 		v.SetString(rapid.String().Draw(t, "string"))
 	case reflect.Struct:
-		for i := range v.NumField() {
-			fill(t, v.Field(i))
+		for _, field := range v.Fields() {
+			fill(t, field)
 		}
 	case reflect.Slice:
 		for range rapid.IntRange(0, 3).Draw(t, "length") {

@@ -77,7 +77,7 @@ func (r *Record) visit(v base.Version, fn ChangeFunc) {
 // trackWrites creates the cache if necessary. last is the latest allocated timestamp.
 func (s *Store) trackWrites(last base.TS) {
 	if s.recent == nil {
-		s.recent = &recentWrites{writeList: writeList{above: last, capacity: maxRecentWrites}}
+		s.recent = &recentWrites{above: last, capacity: maxRecentWrites}
 	}
 }
 

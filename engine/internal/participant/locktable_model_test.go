@@ -149,7 +149,7 @@ func (m lockModel) randomMessage(random *rand.Rand, from msg.Header, seq uint64)
 		out = &msg.Read{Seq: seq, Key: key, ReadTS: 2}
 		request(accessRead)
 	case n < 9:
-		out = &msg.Prepare{Batch: msg.Batch{Start: 1, Writes: []base.Write{{Key: key, CheckTS: 1}}}}
+		out = &msg.Prepare{Start: 1, Writes: []base.Write{{Key: key, CheckTS: 1}}}
 		request(accessIntent)
 	case n < 16:
 		out = &msg.Lock{Seq: seq, Key: key, Shared: true}

@@ -24,10 +24,8 @@ func testEntries() (list []*wal.RaftEntry) {
 		&wal.NoOp{}, &testMembers, &wal.AnchorEnd{Range: 2, Txn: 5, StartTS: 6},
 		&wal.Aborted{Range: 2, Txn: 5, StartTS: 6, IsDecision: true, Reason: 9},
 		&wal.AnchorCommit{
-			Committed: wal.Committed{
-				Range: 2, Txn: 5, StartTS: 6, CommitTS: 8,
-				LowWatermark: 4, TxnWatermark: 3, Coordinator: 7,
-			},
+			Range: 2, Txn: 5, StartTS: 6, CommitTS: 8,
+			LowWatermark: 4, TxnWatermark: 3, Coordinator: 7,
 			Participants: []base.Addr{{Range: 2, Epoch: 1}, {Range: 1, Epoch: 3}},
 		},
 	} {

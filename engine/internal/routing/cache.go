@@ -113,7 +113,7 @@ func (c *Cache) learnBounds(addr base.Addr, span base.Span) {
 	for int(addr.Range) >= len(c.byID) {
 		c.byID = append(c.byID, nil)
 	}
-	e = &Entry{Hint: msg.Hint{Addr: addr, Span: span}}
+	e = &Entry{Addr: addr, Span: span}
 	c.entries, c.byID[addr.Range], c.table = slices.Insert(c.entries, i, e), e, nil
 }
 

@@ -287,7 +287,7 @@ func MessageKind(r *Recorder, seq uint64) string {
 
 // find returns the kept event with a sequence number.
 func (r *Recorder) find(seq uint64) storedEvent {
-	s := storedEvent{position: position{seq: seq}, in: &r.events, index: int(seq - 1)}
+	s := storedEvent{seq: seq, in: &r.events, index: int(seq - 1)}
 	if a := r.archive; s.index < r.first {
 		at := a.numBefore(seq)
 		s = storedEvent{position: a.positions[at], in: &a.events, index: a.events.First() + at}

@@ -115,7 +115,7 @@ func TestRecorderRoundTrip(t *testing.T) {
 // A large message or record takes little space, and is described like the original.
 func TestLargeEventsAreAbridged(t *testing.T) {
 	writes := slices.Repeat([]base.Write{{Key: "key", Value: base.Value{Data: "value"}}}, 5000)
-	prepare, pairs := &msg.Prepare{Batch: msg.Batch{Writes: writes}}, &msg.ScanReply{}
+	prepare, pairs := &msg.Prepare{Writes: writes}, &msg.ScanReply{}
 	prepare.Range.Range, pairs.Pairs = 7, make([]msg.Pair, 5000)
 	entry := &wal.RaftEntry{Range: 7, Term: 2, Index: 9, Record: &wal.Prepared{Writes: writes}}
 	snapshot := &wal.Snapshot{Index: 9, State: strings.Repeat("s", 5000)}

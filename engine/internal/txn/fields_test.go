@@ -24,7 +24,7 @@ func scanningTxn() *Txn {
 	t.locks().acquiredByParts = make([]heldLock, 1)
 	t.Reply.Votes = make([]Vote, 1)
 	t.statement = statement{
-		Request: Request{Pending: true, reported: new(Wait)}, txn: t, op: &Op{Kind: view.OpScan},
+		Pending: true, reported: new(Wait), txn: t, op: &Op{Kind: view.OpScan},
 		scanState: &scanState{found: make([]msg.Pair, 1)},
 	}
 	return t
@@ -108,7 +108,7 @@ func TestWhenAScanLocksFirst(t *testing.T) {
 			shared.Oracle.Source = (&clock.Clocks{Settings: shared.Settings}).Source()
 		},
 	} {
-		x = &Txn{Options: Options{Isolation: base.ReadCommitted, ReadsWithLock: true}}
+		x = &Txn{Isolation: base.ReadCommitted, ReadsWithLock: true}
 		op = Op{Kind: view.OpScan, Key: "k", To: "k\x00", Lock: view.Exclusive}
 		shared = effect.Shared{Settings: new(base.Settings), Oracle: oracle.New()}
 		apply()

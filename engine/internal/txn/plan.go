@@ -90,7 +90,7 @@ func (p *planner) batch(d *ranges.Descriptor) *msg.Batch {
 		i--
 	}
 	p.startKeys = slices.Insert(p.startKeys, i, d.Span.Lo)
-	part := Participant{Request: Request{Addr: d.Addr()}, Batch: msg.Batch{Start: p.start}}
+	part := Participant{Addr: d.Addr(), Batch: msg.Batch{Start: p.start}}
 	p.parts = slices.Insert(p.parts, i, part)
 	return &p.parts[i].Batch
 }

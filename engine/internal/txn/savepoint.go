@@ -68,7 +68,7 @@ type undoEntry struct {
 // recordLock saves the mode in which a key is locked before a grant.
 func (u *undoLog) recordLock(key string, mode view.LockMode) {
 	if u.releasesLocks {
-		u.entries = append(u.entries, undoEntry{Write: base.Write{Key: key}, isGrant: true, mode: mode})
+		u.entries = append(u.entries, undoEntry{Key: key, isGrant: true, mode: mode})
 	}
 }
 

@@ -136,7 +136,7 @@ func (t *Txn) Clear() {
 func (t *Txn) Recover(id base.TxnID, node base.NodeID, start base.TS, parts []base.Addr) {
 	t.ID, t.Node, t.Start, t.Phase, t.Addrs = id, node, start, Notifying, parts
 	for _, a := range parts {
-		t.Parts = append(t.Parts, Participant{Request: Request{Addr: a}, Vote: VoteYes})
+		t.Parts = append(t.Parts, Participant{Addr: a, Vote: VoteYes})
 	}
 	t.StartRound()
 	t.statement.txn = t // isCurrent needs it to reject stale replies

@@ -114,7 +114,7 @@ func Inspect(disk Disk) *Log {
 	if file == nil {
 		return nil
 	}
-	l := &Log{disk: disk, index: index{file: file, first: 1}}
+	l := &Log{disk: disk, file: file, first: 1}
 	from := file.Start()
 	if c, err := readCheckpoint(disk); err == nil && checkFile(file, c) == nil {
 		l.first, from = c.lsn+1, c.logOffset

@@ -43,7 +43,7 @@ func Create(disk Disk) *Log {
 	if disk.Open(LogFile) != nil {
 		panic("wal: Create on a disk that has a log")
 	}
-	return &Log{disk: disk, index: index{file: disk.Create(LogFile), first: 1}}
+	return &Log{disk: disk, file: disk.Create(LogFile), first: 1}
 }
 
 // Append writes a record at the end of the log and returns its LSN. The record is durable only

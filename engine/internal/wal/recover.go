@@ -67,7 +67,7 @@ func read(disk Disk) (l *Log, c storedCheckpoint, tail *TornTail, err error) {
 	if err := checkFile(file, c); err != nil {
 		return nil, c, nil, err
 	}
-	l = &Log{disk: disk, checkpointSize: c.size, index: index{file: file, first: c.lsn + 1}}
+	l = &Log{disk: disk, checkpointSize: c.size, file: file, first: c.lsn + 1}
 	tail, err = l.scanAll(c.logOffset)
 	return l, c, tail, err
 }

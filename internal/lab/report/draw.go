@@ -73,14 +73,14 @@ func draw(stage check.Stage, run []check.Step) *drawing {
 	}
 	d.rows = fold(d.rows)
 	if extra := len(d.rows) - maxRows; extra > 1 {
-		gap := &row{Item: diagram.Item{Kind: diagram.Across, Labels: []string{fmt.Sprintf("%d rows are left out", extra)}}}
+		gap := &row{Kind: diagram.Across, Labels: []string{fmt.Sprintf("%d rows are left out", extra)}}
 		d.rows = slices.Replace(d.rows, maxRows*2/3, maxRows*2/3+extra, gap)
 	}
 	return d
 }
 
 func (d *drawing) add(kind diagram.Kind, from, to int, tone diagram.Tone, label string) *row {
-	r := &row{Item: diagram.Item{Kind: kind, From: from, To: to, Tone: tone, Labels: []string{label}}}
+	r := &row{Kind: kind, From: from, To: to, Tone: tone, Labels: []string{label}}
 	d.rows = append(d.rows, r)
 	return r
 }

@@ -110,7 +110,7 @@ type Gate struct {
 func New(database string, server func(net.Conn)) *Gate {
 	return &Gate{
 		database: database, server: server, changed: make(chan struct{}, 1),
-		background: background{polls: map[string]bool{}},
+		polls: map[string]bool{},
 	}
 }
 

@@ -29,7 +29,7 @@ func (c *conn) divide(r *Request) *Request {
 	q := r.query
 	text := strings.TrimSuffix(string(frame.Message(r.messages).Body()), "\x00")
 	if len(r.Statements) > 1 && c.gate.IsMalformed(text) {
-		r.Statements = []*Statement{{Statement: statement.Statement{Text: text, Kind: statement.Write}}}
+		r.Statements = []*Statement{{Text: text, Kind: statement.Write}}
 		return r
 	}
 	steps, hasControl := 0, false

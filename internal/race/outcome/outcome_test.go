@@ -37,7 +37,7 @@ var (
 // changes returns added rows, which are written as 1,a 2,b. A dash is NULL.
 func changes(orderRows, lineRows string) Changes {
 	parse := func(text string) (rows []Row) {
-		for _, row := range strings.Fields(strings.ReplaceAll(text, "-", Null)) {
+		for row := range strings.FieldsSeq(strings.ReplaceAll(text, "-", Null)) {
 			rows = append(rows, strings.Split(row, ","))
 		}
 		return rows

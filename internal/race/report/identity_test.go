@@ -48,7 +48,7 @@ func TestStoredIDs(t *testing.T) {
 		{"a second bug", views.ID, []*Finding{views, credits}, true, ""},
 		{"a second field", views.ID, []*Finding{both}, true, "matches no finding"},
 	} {
-		r := Result{Policy: Policy{Accept: []string{c.accepted}}, Reports: []*Report{{Findings: c.findings}}}
+		r := Result{Accept: []string{c.accepted}, Reports: []*Report{{Findings: c.findings}}}
 		r.MatchAcceptedIDs()
 		notes := strings.Join(r.Notes, " ")
 		if fails := r.Verdict() == verdict.Fail; fails != c.fails || !strings.Contains(notes, c.note) || (notes == "") != (c.note == "") {

@@ -110,8 +110,7 @@ func (s *testServer) sql(login string) (*pgconn.PgConn, <-chan string) {
 
 // hintOf returns the advice in the error of a PostgreSQL client.
 func hintOf(err error) string {
-	var failure *pgconn.PgError
-	if errors.As(err, &failure) {
+	if failure, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return failure.Hint
 	}
 	return ""

@@ -96,7 +96,7 @@ func missesNewPartner(store sqlStore, txn *sqlTxn) bool {
 		}
 		subquery, _, _ = strings.Cut(subquery, " RETURNING ")
 		rejected := strings.Split(store.run("a", "SELECT id FROM r WHERE EXISTS "+subquery), ",")
-		for _, row := range strings.Split(txn.results[i], ",") {
+		for row := range strings.SplitSeq(txn.results[i], ",") {
 			if id, _, _ := strings.Cut(row, "|"); slices.Contains(rejected, id) {
 				return true
 			}

@@ -276,8 +276,7 @@ func (r *claimRun) resultOrWait(s *claimSession) string {
 
 // describeResults returns the SQLSTATE of err, or else the values of all rows.
 func describeResults(results []*pgconn.Result, err error) string {
-	var pgErr *pgconn.PgError
-	if errors.As(err, &pgErr) {
+	if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return pgErr.Code
 	} else if err != nil {
 		return err.Error()

@@ -79,8 +79,7 @@ func executePrepared(t *testing.T, c *pgconn.PgConn, arg string) string {
 		args = append(args, []byte(arg))
 	}
 	a, err := readAnswer(c.ExecPrepared(t.Context(), "p", args, nil, nil))
-	var e *pgconn.PgError
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return describeError(e)
 	}
 	if err != nil {

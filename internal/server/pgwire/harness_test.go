@@ -85,8 +85,7 @@ func (s *testServer) connectAs(user string) *client {
 
 // stateOf returns the SQLSTATE of an error, or "closed" if it has none.
 func stateOf(err error) string {
-	var failure *pgconn.PgError
-	if errors.As(err, &failure) {
+	if failure, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return failure.Code
 	}
 	return "closed"

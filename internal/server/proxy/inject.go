@@ -32,7 +32,7 @@ var (
 // ownRequest returns the request for a statement of the proxy's own. The client gets only its
 // notices and its error.
 func ownRequest(kind statement.Kind) request {
-	p := &prepared{Statement: statement.Statement{Kind: kind}}
+	p := &prepared{Kind: kind}
 	return request{conceals: allResults, portal: &portal{prepared: p}}
 }
 

@@ -30,7 +30,7 @@ func (p *prepared) isCommand() bool { return p.command != nil || p.commandErr !=
 
 // unknownStatement stands for one that the proxy has not seen prepared.
 func unknownStatement() *prepared {
-	return &prepared{Statement: statement.Statement{Kind: statement.Call}}
+	return &prepared{Kind: statement.Call}
 }
 
 // portal is a prepared statement with its parameters.

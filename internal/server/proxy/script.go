@@ -43,8 +43,7 @@ func (s scriptSession) Exec(st statement.Statement, data string) error {
 
 // Explain shortens an error of the upstream to its message and SQLSTATE.
 func Explain(err error) error {
-	var failure *pgconn.PgError
-	if errors.As(err, &failure) {
+	if failure, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return fmt.Errorf("%s (SQLSTATE %s)", failure.Message, failure.Code)
 	}
 	return err

@@ -129,8 +129,7 @@ func (h *host) checkAttrs(ctx context.Context) (isPreferred bool, err error) {
 }
 
 func (h *host) unreachable(err error) error {
-	var opErr *net.OpError
-	if errors.As(err, &opErr) {
+	if opErr, ok := errors.AsType[*net.OpError](err); ok {
 		err = opErr.Err // without the address
 	}
 	return fmt.Errorf("cannot connect to the upstream server at %s: %w", h.address, err)

@@ -132,7 +132,7 @@ var numerals = strings.Fields("zero one two three four five six seven eight nine
 // words splits text into lower-case words without the punctuation around them. Small numbers are
 // written as digits.
 func words(text string) (list []string) {
-	for _, word := range strings.Fields(strings.ToLower(text)) {
+	for word := range strings.FieldsSeq(strings.ToLower(text)) {
 		word = strings.Trim(word, `.,:!?"'()`)
 		if n := slices.Index(numerals, word); n >= 0 {
 			word = strconv.Itoa(n)

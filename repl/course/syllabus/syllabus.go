@@ -37,7 +37,7 @@ func Courses(lessons []lesson.Lesson) (courses []Course) {
 	rest := slices.Clone(lessons)
 	for _, row := range table {
 		c := Course{Name: row.course}
-		for _, name := range strings.Fields(row.lessons) {
+		for name := range strings.FieldsSeq(row.lessons) {
 			if i := slices.Index(lesson.Names(rest), name); i >= 0 {
 				c.Lessons = append(c.Lessons, rest[i])
 				rest = slices.Delete(rest, i, i+1)

@@ -77,7 +77,7 @@ type step struct {
 }
 
 func (r *Run) add(t *txn, kind timeline.Kind, text, result string) *step {
-	s := &step{Row: timeline.Row{Kind: kind, Text: text, Result: result}, txn: t, index: len(r.steps)}
+	s := &step{Kind: kind, Text: text, Result: result, txn: t, index: len(r.steps)}
 	if t == nil {
 		r.remarks = append(r.remarks, s)
 	}

@@ -248,7 +248,7 @@ func abridge(steps []*step, edges []edge) (kept []*step) {
 		}
 		if omitted > 0 {
 			remark := phrase.Count(omitted, "more statement")
-			kept = append(kept, &step{Row: timeline.Row{Kind: timeline.Remark, Text: remark}})
+			kept = append(kept, &step{Kind: timeline.Remark, Text: remark})
 			omitted = 0
 		}
 		kept = append(kept, s)

@@ -52,7 +52,7 @@ type finder struct {
 }
 
 func newFinder(o Options) *finder {
-	return &finder{lister: lister{reader: o.Reader}, Options: o, byKey: map[string]*Student{}, seen: map[string]bool{}}
+	return &finder{reader: o.Reader, Options: o, byKey: map[string]*Student{}, seen: map[string]bool{}}
 }
 
 // Find returns the students in the given files, folders and archives, in lexical order within each.

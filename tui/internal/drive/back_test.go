@@ -107,11 +107,11 @@ func TestBackBeatUndoesEveryBeat(t *testing.T) {
 					checkFinished(t, d)
 				}
 			}
-			for i := len(states) - 1; i >= 0; i-- {
+			for i, state := range slices.Backward(states) {
 				if _, err := d.BackBeat(); err != nil {
 					t.Fatal(err)
 				}
-				checkSame(t, fmt.Sprintf("before group %d", i), fingerprint(d), states[i])
+				checkSame(t, fmt.Sprintf("before group %d", i), fingerprint(d), state)
 			}
 		})
 	}

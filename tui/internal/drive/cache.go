@@ -77,7 +77,7 @@ func (sc *sceneCache) reset(c *engine.Cluster) {
 	sc.trace, sc.events = nil, nil
 	sc.replicaMoves = nil
 	// No event is marked.
-	sc.raftViewAction = actionRecord{actionStart: actionStart{firstSeq: math.MaxUint64}}
+	sc.raftViewAction = actionRecord{firstSeq: math.MaxUint64}
 }
 
 // readTrace appends the trace events recorded since the previous scene, and keeps the last

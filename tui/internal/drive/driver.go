@@ -131,7 +131,7 @@ func (d *Driver) Load(script *Script) {
 	if cluster, ok := script.openingCluster(); ok {
 		d.execute(lang.Statement{Node: cluster}, standaloneStmt)
 	}
-	d.state = state{scriptRun: scriptRun{script: script, firstUndo: len(d.undo)}}
+	d.state = state{script: script, firstUndo: len(d.undo)}
 }
 
 // Offer makes the next move forward load script, unless the user changes the cluster first. Until

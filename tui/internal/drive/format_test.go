@@ -90,8 +90,8 @@ func walkStrings(v reflect.Value, fn func(string)) {
 			walkStrings(v.Index(i), fn)
 		}
 	case reflect.Struct:
-		for i := range v.NumField() {
-			walkStrings(v.Field(i), fn)
+		for _, field := range v.Fields() {
+			walkStrings(field, fn)
 		}
 	}
 }

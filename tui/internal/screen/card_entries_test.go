@@ -23,7 +23,7 @@ func cardWith(w int, n scene.Node) (*painter, *card) {
 	p.s.Step.Focus.Txns = []uint64{9, 2}
 	p.s.Step.Focus.Keys = []string{"z", "k", "t/1"}
 	p.s.Step.Focus.Ranges = []string{"r9", "r1"}
-	p.cards = []*card{{node: &p.s.Nodes[0], cardColumns: cardColumns{w: w + 3, textX: 1, textWidth: w}}}
+	p.cards = []*card{{node: &p.s.Nodes[0], w: w + 3, textX: 1, textWidth: w}}
 	return p, p.cards[0]
 }
 

@@ -245,8 +245,8 @@ func TestCardNamesItsMostSevereState(t *testing.T) {
 func TestNodeWithoutACardKeepsItsPlaceInTheDiagram(t *testing.T) {
 	p := painterOf(new(scene.Scene), new(UI))
 	p.cards = []*card{
-		{node: &scene.Node{Name: "n2"}, cardColumns: cardColumns{w: 40, lifelineX: 20}},
-		{node: &scene.Node{Name: "n10"}, cardColumns: cardColumns{x: 40, w: 40, lifelineX: 60}},
+		{node: &scene.Node{Name: "n2"}, w: 40, lifelineX: 20},
+		{node: &scene.Node{Name: "n10"}, x: 40, w: 40, lifelineX: 60},
 	}
 	for node, want := range map[string]int{"n1": 18, "n2": 20, "n9": 40, "n10": 60, "n11": 79} {
 		checkEqual(t, "column of "+node, p.columnOf(node), want)

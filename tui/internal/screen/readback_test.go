@@ -269,7 +269,7 @@ func TestLongListsShowTheirCurrentItem(t *testing.T) {
 		at := pick(r, 0, 8, n-1, r.IntN(n))
 		s := sceneOf(1)
 		s.Saga = &scene.Saga{Current: at}
-		command := Command{Input: Input{Open: true}, Chosen: at}
+		command := Command{Open: true, Chosen: at}
 		for i := range n {
 			step := scene.ScheduleStep{Text: fmt.Sprintf("w%d(item)", i), State: play.Pending}
 			if i < at {

@@ -154,8 +154,8 @@ func TestLongResultKeepsItsAnswer(t *testing.T) {
 		}
 	}
 	two := []resultRow{
-		{Result: scene.Result{Statement: "GET", Answer: "1", IsNew: true}},
-		{Result: scene.Result{Statement: "GET", Answer: "22", IsNew: true}},
+		{Statement: "GET", Answer: "1", IsNew: true},
+		{Statement: "GET", Answer: "22", IsNew: true},
 	}
 	for missing := range 2 {
 		joined := joinResults(two, len([]rune("GET → 1; GET → 22"))-missing)

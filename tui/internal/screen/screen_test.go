@@ -173,7 +173,7 @@ func TestMessageMovesWithTime(t *testing.T) {
 	var columns []int
 	for i := range 11 {
 		s.Now = 12*ms + time.Duration(i)*ms/10
-		for _, line := range strings.Split(screen.Screen(s, defaultUI(), 120, 40, plain), "\n") {
+		for line := range strings.SplitSeq(screen.Screen(s, defaultUI(), 120, 40, plain), "\n") {
 			before, _, found := strings.Cut(line, "YES T4 ─▸")
 			if found && strings.ContainsAny(line, "├╟") {
 				columns = append(columns, len([]rune(before)))
@@ -200,9 +200,9 @@ func TestMessageMovesDuringAnimation(t *testing.T) {
 			// Ahead is the animation toward the next scene, and Part its progress from 0 to 1.
 			ui.Ahead = &screen.Ahead{Now: m.At, Arriving: []uint64{m.ID}, Part: float64(part) / 4}
 			at := -1
-			for _, l := range strings.Split(screen.Screen(s, ui, 120, 40, plain), "\n") {
-				if i := strings.Index(l, "YES T4 ─▸"); i >= 0 && at < 0 {
-					at = len([]rune(l[:i]))
+			for l := range strings.SplitSeq(screen.Screen(s, ui, 120, 40, plain), "\n") {
+				if before, _, ok := strings.Cut(l, "YES T4 ─▸"); ok && at < 0 {
+					at = len([]rune(before))
 				}
 			}
 			if at <= last {

@@ -191,9 +191,9 @@ func (p *painter) rowToShare(rows [][]event, e *event, arrows arrowLayout) int {
 		return -1
 	}
 	touchesNode := func(o event) bool { return o.Touches(e.From) }
-	for i := len(rows) - 1; i >= 0; i-- {
-		first := &rows[i][0]
-		isOnLifeline := slices.ContainsFunc(rows[i], touchesNode)
+	for i, row := range slices.Backward(rows) {
+		first := &row[0]
+		isOnLifeline := slices.ContainsFunc(row, touchesNode)
 		isTogether := first.Time == e.Time || (arrows == sharedRows && first.Round == e.Round)
 		// A message in flight has no Txn.
 		isOfOtherTxn := first.Txn != e.Txn && first.Kind != sequence.InFlight

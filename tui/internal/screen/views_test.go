@@ -10,7 +10,7 @@ import (
 // commandLineUI has the command line open, with completions.
 func commandLineUI() *screen.UI {
 	ui := defaultUI()
-	ui.Command = screen.Command{Input: screen.Input{Open: true, Text: "carol: RE", Cursor: 9},
+	ui.Command = screen.Command{Open: true, Text: "carol: RE", Cursor: 9,
 		Candidates: []string{"RECOVER", "RESET", "RESOLVE"}, Chosen: 0}
 	return ui
 }

@@ -178,7 +178,7 @@ func (n *Node) Put(value int) {
 func (n *Node) Campaign() {
 	if !n.IsLeader() {
 		n.Do(func(r *raft.Raft, out *effect.List) {
-			r.Receive(&raft.TimeoutNow{Envelope: raft.Envelope{Term: r.Status().Term}}, out)
+			r.Receive(&raft.TimeoutNow{Term: r.Status().Term}, out)
 		})
 	}
 }

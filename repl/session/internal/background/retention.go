@@ -42,7 +42,7 @@ const offsetsPerStatement = 32
 
 // offsetKey returns the key that stores the offset of a service.
 func offsetKey(name string) string {
-	s := service.Service{When: lang.When{Name: name}}
+	s := service.Service{Name: name}
 	return s.Key()
 }
 

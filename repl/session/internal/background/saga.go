@@ -367,7 +367,7 @@ func (run *SagaRun) Txn() backend.Txn { return run.job.txn }
 
 // Take stores the statement's error and completion time in e.
 func (run *SagaRun) Take(e *engine.Completion) bool {
-	*e = engine.Completion{Result: engine.Result{Err: run.err}, At: run.returnedAt}
+	*e = engine.Completion{Err: run.err, At: run.returnedAt}
 	return run.returned
 }
 

@@ -26,8 +26,7 @@ func New(code, format string, args ...any) *result.Error {
 // From converts any error to one with a code. An unknown error comes from the operating system: it
 // gets the code IO and keeps its message.
 func From(err error) *result.Error {
-	var coded *result.Error
-	if errors.As(err, &coded) {
+	if coded, ok := errors.AsType[*result.Error](err); ok {
 		return coded
 	}
 	if e, is := err.(*sqlerr.Error); is {
@@ -40,8 +39,7 @@ func From(err error) *result.Error {
 	if errors.Is(err, saga.ErrStuck) {
 		code = errcode.Stuck
 	}
-	var engineErr *engine.Error
-	if errors.As(err, &engineErr) {
+	if engineErr, ok := errors.AsType[*engine.Error](err); ok {
 		e := &result.Error{Code: code, Message: engineErr.Message, Key: engineErr.Key,
 			Other: engineErr.Other, State: sqlerr.DiskState(engineErr), Diagnosis: engineErr.Diagnosis}
 		if refusal, isSQL := engineErr.Kind.(*sqlerr.Error); isSQL { // it has ended a saga

@@ -65,8 +65,7 @@ func copyACL(f *os.File, path string) error {
 	}
 	// The names are sorted in reverse, because an ACL can take away the right to set "user.*".
 	names := slices.Sorted(maps.Keys(want))
-	for i := len(names) - 1; i >= 0; i-- {
-		name := names[i]
+	for _, name := range slices.Backward(names) {
 		if value, exists := have[name]; exists && bytes.Equal(value, want[name]) {
 			continue
 		}
