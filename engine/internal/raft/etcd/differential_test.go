@@ -121,7 +121,7 @@ func (p *pair) step(a *rafttest.Node, b *node, lost loss) (what string) {
 		return "campaigns with PreVote"
 	case k < 11 && b.BasicStatus().RaftState == etcd.StateFollower:
 		a.Campaign()
-		check(b.Step(pb.Message{Type: pb.MsgTimeoutNow, Term: b.BasicStatus().Term}))
+		check(b.Step(&pb.Message{Type: new(pb.MsgTimeoutNow), Term: b.BasicStatus().Term}))
 		return "campaigns without PreVote"
 	}
 	return "waits"
@@ -156,7 +156,7 @@ func (p *pair) difference(lost loss) string {
 		status, last := b.BasicStatus(), must(b.disk.LastIndex())
 		const form = "leader %v, term %d, last #%d of term %d"
 		ours := fmt.Sprintf(form, a.IsLeader(), a.Status().Term, a.LastLog().Index, a.LastLog().Term)
-		theirs := fmt.Sprintf(form, status.RaftState == etcd.StateLeader, status.Term,
+		theirs := fmt.Sprintf(form, status.RaftState == etcd.StateLeader, status.GetTerm(),
 			last, must(b.disk.Term(last)))
 		serves := func(o *rafttest.Node) bool { return a.Reaches(o.ID) && o.CanServe() }
 		if lost == nothing && slices.ContainsFunc(p.ours.Nodes, serves) {

@@ -17,7 +17,7 @@ import (
 type etcdGroup struct {
 	nodes     []*node
 	voters    pb.ConfState
-	inFlight  []pb.Message
+	inFlight  []*pb.Message
 	reaches   func(from, to uint64) bool
 	state     string // the longest state that any node has reached
 	snapshots int
@@ -36,9 +36,9 @@ type disk struct {
 	voters *pb.ConfState
 }
 
-func (d disk) InitialState() (pb.HardState, pb.ConfState, error) {
+func (d disk) InitialState() (*pb.HardState, *pb.ConfState, error) {
 	hard, _, err := d.MemoryStorage.InitialState()
-	return hard, *d.voters, err
+	return hard, d.voters, err
 }
 
 func must[T any](v T, err error) T {
@@ -70,7 +70,7 @@ func newEtcdGroup(replicas int, reaches func(from, to uint64) bool) *etcdGroup {
 // campaigns.
 func (n *node) recover() {
 	if n.RawNode == nil {
-		n.state = string(must(n.disk.Snapshot()).Data)
+		n.state = string(must(n.disk.Snapshot()).GetData())
 		n.RawNode = must(raft.NewRawNode(&raft.Config{
 			ID: n.id, Storage: n.disk, HeartbeatTick: 1, ElectionTick: 1 << 20, PreVote: true,
 			MaxSizePerMsg: math.MaxUint64, MaxInflightMsgs: 1 << 10,
@@ -92,7 +92,7 @@ func (g *etcdGroup) handleReady(n *node) {
 		ready := n.Ready()
 		if !raft.IsEmptySnap(ready.Snapshot) {
 			check(n.disk.ApplySnapshot(ready.Snapshot))
-			n.state = string(ready.Snapshot.Data)
+			n.state = string(ready.Snapshot.GetData())
 			g.snapshots++
 		}
 		if !raft.IsEmptyHardState(ready.HardState) {
@@ -101,8 +101,8 @@ func (g *etcdGroup) handleReady(n *node) {
 		check(n.disk.Append(ready.Entries))
 		g.inFlight = append(g.inFlight, ready.Messages...)
 		for _, e := range ready.CommittedEntries {
-			if value, _ := strconv.Atoi(string(e.Data)); e.Index > 1 {
-				n.state += rafttest.StateToken(e.Term, value)
+			if value, _ := strconv.Atoi(string(e.GetData())); e.GetIndex() > 1 {
+				n.state += rafttest.StateToken(e.GetTerm(), value)
 			}
 		}
 		if len(n.state) > len(g.state) {
@@ -118,28 +118,28 @@ func (g *etcdGroup) settle(lost loss) {
 	}
 	for ; len(g.inFlight) > 0; g.inFlight = g.inFlight[1:] {
 		m := g.inFlight[0]
-		from, to := g.nodes[m.From-1], g.nodes[m.To-1]
-		if g.reaches(m.From, m.To) && !lost.dropsEtcd(m, to.BasicStatus().Term) {
+		from, to := g.nodes[m.GetFrom()-1], g.nodes[m.GetTo()-1]
+		if g.reaches(m.GetFrom(), m.GetTo()) && !lost.dropsEtcd(m, to.BasicStatus().GetTerm()) {
 			// etcd ignores a whole append that starts before its commit index, and waits for the
 			// next one.
-			for len(m.Entries) > 0 && m.Index < to.BasicStatus().Commit {
+			for len(m.Entries) > 0 && m.GetIndex() < to.BasicStatus().GetCommit() {
 				m.Index, m.LogTerm, m.Entries = m.Entries[0].Index, m.Entries[0].Term, m.Entries[1:]
 			}
 			check(to.Step(m))
 			g.handleReady(to)
-		} else if m.Type == pb.MsgSnap && from.RawNode != nil {
-			from.ReportSnapshot(m.To, raft.SnapshotFailure)
+		} else if m.GetType() == pb.MsgSnap && from.RawNode != nil {
+			from.ReportSnapshot(m.GetTo(), raft.SnapshotFailure)
 		}
 	}
 }
 
 // dropsEtcd reports whether l drops m, whose recipient is in the given term.
-func (l loss) dropsEtcd(m pb.Message, term uint64) bool {
-	switch m.Type {
+func (l loss) dropsEtcd(m *pb.Message, term uint64) bool {
+	switch m.GetType() {
 	case pb.MsgApp, pb.MsgSnap:
 		return l == entries
 	case pb.MsgAppResp:
-		return l != nothing && !m.Reject && m.Term == term
+		return l != nothing && !m.GetReject() && m.GetTerm() == term
 	}
 	return false
 }
