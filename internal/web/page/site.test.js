@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, test } from "node:test";
@@ -56,12 +56,6 @@ async function followCopiedLink() {
   await notifies("link to this session");
   await open(new URL(await page.inputValue("#link")).hash);
 }
-
-test("the download is at most 10 MB", () => {
-  const folder = setting("CONCLAVE_TEST_SITE");
-  const size = readdirSync(folder).reduce((sum, name) => sum + statSync(join(folder, name)).size, 0);
-  assert.ok(size <= 10e6, `${size} bytes`);
-});
 
 test("the prompt edits, completes, restarts, and remembers", async () => {
   await page.goto(base + "#run=");

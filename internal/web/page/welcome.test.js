@@ -56,6 +56,18 @@ async function checkAccountIsInView(/** @type {import("playwright-core").Page} *
   assert.deepEqual(edges, [...edges].sort((a, b) => a - b));
 }
 
+// The tests' host compresses nothing, so no host sends more.
+test("a first visit transfers at most 10 MB", async (t) => {
+  let bytes = 0;
+  host.alter = (_, { body }) => (bytes += Buffer.byteLength(body ?? ""));
+  const { page, press, says } = await visit();
+  await press("Lose a vote");
+  await says("Bob still has 10 coins");
+  await page.waitForLoadState("load");
+  t.diagnostic(`${bytes} bytes`);
+  assert.ok(bytes <= 10e6, `${bytes} bytes`);
+});
+
 // Joe's node is first, because its button takes the place of "Try another ending". A tap on each in quick
 // succession is a double tap, whose second half the page ignores.
 const endings = [
