@@ -1,4 +1,4 @@
-// Build writes a static web site that runs conclave in a browser. It needs Go and npm.
+// Build writes a static web site that runs conclave in a browser. It needs Go, and Node.js with npm.
 //
 //	go run ./internal/web/build -o DIR [--serve] [--url URL] [--program URL]
 //
@@ -146,8 +146,7 @@ func (s site) addPage(page, temp string) error {
 	if err != nil {
 		return err
 	}
-	// npm would warn that libdeflate names Node.js 24. It also runs on 20, with which the site is tested.
-	npm := exec.Command("npm", "ci", "--omit=dev", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error")
+	npm := exec.Command("npm", "ci", "--omit=dev", "--ignore-scripts", "--no-audit", "--no-fund")
 	npm.Dir = temp
 	if _, err := run(npm); err != nil {
 		return fmt.Errorf("xterm.js comes from npm, which is part of Node.js: %w", err)

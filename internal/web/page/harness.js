@@ -39,7 +39,7 @@ export async function launch(flags = ["--js-flags=--wasm-tiering-budget=50000000
 
 /**
  * Serves the site, and starts an unmodified Firefox, which Playwright drives over WebDriver BiDi. Playwright
- * 1.66 cannot: it needs the command emulation.setMediaFeaturesOverride, which Firefox ESR 153 lacks.
+ * 1.65 and 1.66 cannot: they need the command emulation.setMediaFeaturesOverride, which Firefox ESR 153 lacks.
  * @param {string} downloadsPath
  */
 export async function launchFirefox(downloadsPath) {

@@ -1,7 +1,8 @@
 // Migrates up and down with Kysely, which takes an advisory lock, and reads the schema back.
 import assert from "node:assert/strict";
-import { type Generated, Kysely, Migrator, NO_MIGRATIONS, PostgresDialect } from "kysely";
+import { type Generated, Kysely, PostgresDialect } from "kysely";
 import { jsonArrayFrom } from "kysely/helpers/postgres";
+import { Migrator, NO_MIGRATIONS } from "kysely/migration";
 import { Pool } from "pg";
 
 interface Tables {
@@ -20,26 +21,22 @@ const migration = {
   down: (db: Kysely<unknown>): Promise<void> => db.schema.dropSchema("app").cascade().execute(),
 };
 
-async function main(): Promise<void> {
-  const db = new Kysely<Tables>({ dialect: new PostgresDialect({ pool: new Pool() }) });
-  const migrator = new Migrator({ db, provider: { getMigrations: async () => ({ first: migration }) } });
-  assert.ifError((await migrator.migrateToLatest()).error);
-  const [table] = await db.introspection.getTables();
-  assert.deepEqual([table.schema, table.name, table.columns[0].isAutoIncrementing], ["app", "item", true]);
+const db = new Kysely<Tables>({ dialect: new PostgresDialect({ pool: new Pool() }) });
+const migrator = new Migrator({ db, provider: { getMigrations: async () => ({ first: migration }) } });
+assert.ifError((await migrator.migrateToLatest()).error);
+const [table] = await db.introspection.getTables();
+assert.deepEqual([table.schema, table.name, table.columns[0].isAutoIncrementing], ["app", "item", true]);
 
-  const trx = await db.startTransaction().execute();
-  await trx.insertInto("app.item").values({ name: "a" }).execute();
-  const inner = await trx.savepoint("s").execute();
-  await inner.deleteFrom("app.item").execute();
-  await inner.rollbackToSavepoint("s").execute();
-  await trx.selectFrom("app.item").selectAll().forUpdate().executeTakeFirstOrThrow();
-  await trx.commit().execute();
-  const items = await db.selectNoFrom((e) => jsonArrayFrom(e.selectFrom("app.item").selectAll()).as("all")).execute();
-  assert.deepEqual(items, [{ all: [{ id: 1, name: "a" }] }]);
+const trx = await db.startTransaction().execute();
+await trx.insertInto("app.item").values({ name: "a" }).execute();
+const inner = await trx.savepoint("s").execute();
+await inner.deleteFrom("app.item").execute();
+await inner.rollbackToSavepoint("s").execute();
+await trx.selectFrom("app.item").selectAll().forUpdate().executeTakeFirstOrThrow();
+await trx.commit().execute();
+const items = await db.selectNoFrom((e) => jsonArrayFrom(e.selectFrom("app.item").selectAll()).as("all")).execute();
+assert.deepEqual(items, [{ all: [{ id: 1, name: "a" }] }]);
 
-  assert.ifError((await migrator.migrateTo(NO_MIGRATIONS)).error);
-  assert.deepEqual(await db.introspection.getTables(), []);
-  await db.destroy();
-}
-
-void main();
+assert.ifError((await migrator.migrateTo(NO_MIGRATIONS)).error);
+assert.deepEqual(await db.introspection.getTables(), []);
+await db.destroy();

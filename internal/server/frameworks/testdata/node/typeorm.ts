@@ -23,24 +23,20 @@ const Post = new EntitySchema<{ id: string; score: string; tags: string[]; autho
   checks: [{ expression: "score >= 0" }],
 });
 
-async function main(): Promise<void> {
-  const db = new DataSource({ type: "postgres", url: process.env.DATABASE_URL, entities: [User, Post] });
-  await db.initialize();
-  const { downQueries } = await db.driver.createSchemaBuilder().log();
-  await db.synchronize();
-  assert.deepEqual((await db.driver.createSchemaBuilder().log()).upQueries, []);
+const db = new DataSource({ type: "postgres", url: process.env.DATABASE_URL, entities: [User, Post] });
+await db.initialize();
+const { downQueries } = await db.driver.createSchemaBuilder().log();
+await db.synchronize();
+assert.deepEqual((await db.driver.createSchemaBuilder().log()).upQueries, []);
 
-  await db.transaction(async (manager) => {
-    const author = await manager.save(User, { email: "a" });
-    await manager.save(Post, { author });
-    await assert.rejects(manager.transaction((inner) => inner.save(User, { email: "a" })));
-    assert.equal((await manager.find(User, { lock: { mode: "pessimistic_write" } }))[0].role, "user");
-  });
-  for (const { query } of downQueries.reverse()) {
-    await db.query(query);
-  }
-  await db.synchronize(true); // drops everything first
-  await db.destroy();
+await db.transaction(async (manager) => {
+  const author = await manager.save(User, { email: "a" });
+  await manager.save(Post, { author });
+  await assert.rejects(manager.transaction((inner) => inner.save(User, { email: "a" })));
+  assert.equal((await manager.find(User, { lock: { mode: "pessimistic_write" } }))[0].role, "user");
+});
+for (const { query } of downQueries.reverse()) {
+  await db.query(query);
 }
-
-void main();
+await db.synchronize(true); // drops everything first
+await db.destroy();
