@@ -1,8 +1,6 @@
 version: 2
 updates:
-  # These modules require the main one, so they must change together. An upgrade that needs a newer
-  # Go than install.md names fails the step `modules` of .ci/run. Such pull requests must not fill
-  # the default limit of five.
+  # These modules require the main one, so they must change together.
   - package-ecosystem: gomod
     directories:
       - /
@@ -12,7 +10,6 @@ updates:
       - /repl/stores
     schedule:
       interval: weekly
-    open-pull-requests-limit: 30
     groups:
       libraries:
         group-by: dependency-name

@@ -27,7 +27,7 @@ func Start(j []Job) {}
 func loadSources(t *testing.T, public, internal string) api {
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, fstest.MapFS{
-		"go.mod":          {Data: []byte("module conclave\ngo 1.25\n")},
+		"go.mod":          {Data: []byte("module conclave\ngo 1.27\n")},
 		"p/p.go":          {Data: []byte("package p\n" + public)},
 		"internal/q/q.go": {Data: []byte("package q\n" + internal)},
 	}); err != nil {

@@ -24,14 +24,14 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the steps api and released read the commits of the releases
+          fetch-depth: 0 # the steps api and compare read the commits of the releases
       - uses: actions/setup-go@v6
         with:
           go-version: stable
           cache: false # every test runs again
       - uses: actions/setup-node@v5
         with:
-          node-version: 20 # Debian's is too old for the linter
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

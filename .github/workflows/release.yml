@@ -16,10 +16,13 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: stable
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
       - uses: goreleaser/goreleaser-action@v7
         with:
           version: "~> v2"
-          args: release --clean # also writes build/site, with the runner's npm
+          args: release --clean # also writes build/site
       - uses: actions/upload-pages-artifact@v5
         with:
           path: build/site

@@ -131,9 +131,6 @@ func skipIfCountsDiffer(t *testing.T) {
 		slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
 		t.Skip("instrumented code allocates more")
 	}
-	if strings.HasPrefix(runtime.Version(), "go1.25") {
-		t.Skip("the counts are those of Go 1.26, which allocates less")
-	}
 }
 
 // pgbenchTransaction is pgbench's default one, in the form of frequentStatements.
