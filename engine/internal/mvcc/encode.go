@@ -19,18 +19,9 @@ func (s *Store) AppendVersions(b []byte) []byte { return s.StreamVersions(b, nil
 // StreamVersions is like AppendVersions, but passes the buffer to spill after each batch of keys,
 // so that a large store need not be encoded in one piece.
 func (s *Store) StreamVersions(b []byte, spill codec.Flusher) []byte {
-	keys := uint64(0)
-	treeOf(s).Walk(func(records []*Record) bool {
-		for _, r := range records {
-			if r.HasVersion() {
-				keys++
-			}
-		}
-		return true
-	})
-	b = codec.AppendUint(b, keys)
-	treeOf(s).Walk(func(records []*Record) bool {
-		s.prefetchValues(records)
+	b = codec.AppendUint(b, s.index.countVersioned())
+	s.AscendBatches(base.Span{}, s.Len(), func(records []*Record) bool {
+		s.prefetchValueEnds(records)
 		b = spill.MaybeFlush(appendRecords(b, records))
 		return true
 	})
@@ -79,7 +70,7 @@ func (s *Store) DecodeVersions(d *codec.Decoder) {
 		var r *Record
 		if isNew { // the keys ascend, so neither the index nor the tree has to be searched
 			r = newRecord(key)
-			treeOf(s).Load(r)
+			treeOf(s).PushBack(r)
 			if batch[n], n = r, n+1; n == len(batch) {
 				s.addAll(batch[:])
 				n = 0

@@ -154,3 +154,16 @@ func (s *Store) Prefetch(keys []string) {
 	}
 	s.prefetchSink = sum
 }
+
+// countVersioned returns the number of records that have a version. This loop is quicker than the
+// tree's iterator, because it lets the CPU overlap the cache misses of the records.
+func (x *index) countVersioned() (count uint64) {
+	for i := range x.buckets {
+		for _, r := range &x.buckets[i].recs {
+			if r != nil && r.HasVersion() {
+				count++
+			}
+		}
+	}
+	return count
+}

@@ -1,7 +1,9 @@
 package mvcc
 
 import (
+	"cmp"
 	"encoding/binary"
+	"strings"
 	"unsafe"
 
 	"conclave/engine/internal/base"
@@ -61,16 +63,16 @@ func newRecord[K string | []byte](key K) *Record {
 	return r
 }
 
-// lessByKey orders records by key. It first compares the starts of the keys as two integers, like
+// compareKeys orders records by key. It first compares the starts of the keys as two integers, like
 // PostgreSQL's abbreviated keys, which usually decides without a call or a second cache miss.
-func lessByKey(a, b *Record) bool {
+func compareKeys(a, b *Record) int {
 	for at := 0; at < len(a.keyBuf); at += 8 {
 		x, y := binary.BigEndian.Uint64(a.keyBuf[at:]), binary.BigEndian.Uint64(b.keyBuf[at:])
 		if x != y {
-			return x < y
+			return cmp.Compare(x, y)
 		}
 	}
-	return a.Key < b.Key
+	return strings.Compare(a.Key, b.Key)
 }
 
 func pack(v base.Version) Packed {

@@ -12,17 +12,8 @@ type scanBuffer struct {
 	batch []*Record
 }
 
-// seek calls fn for the records from key lo on, in key order, until it returns false.
-func (s *Store) seek(lo string, fn func(*Record) bool) {
-	if lo == "" {
-		treeOf(s).Scan(fn)
-		return
-	}
-	// The tree reads the pivot only before the first call of fn, so fn may seek again.
-	treeOf(s).Ascend(s.pivotAt(lo), fn)
-}
-
-// pivotAt returns a record that compares as key does. It is valid until the next call.
+// pivotAt returns a record that compares as key does. It is valid until the next call. The tree
+// reads a pivot only before it yields the first record, so scans can be nested.
 func (s *Store) pivotAt(key string) *Record {
 	pivot := &s.scanBuffer().pivot
 	*pivot = Record{Key: key}
@@ -40,9 +31,11 @@ func (s *Store) scanBuffer() *scanBuffer {
 // Ascend calls fn for the records of span in key order until it returns false. fn may modify
 // records and call Ascend, but must not add or remove records.
 func (s *Store) Ascend(span base.Span, fn func(*Record) bool) {
-	s.seek(span.Lo, func(r *Record) bool {
-		return (span.Hi == "" || r.Key < span.Hi) && fn(r)
-	})
+	for r := range treeOf(s).Ascend(s.pivotAt(span.Lo)) {
+		if (span.Hi != "" && r.Key >= span.Hi) || !fn(r) {
+			return
+		}
+	}
 }
 
 // The smallest and the largest number of records that AscendBatches prefetches at once.
@@ -82,11 +75,13 @@ func (s *Store) AscendBatches(span base.Span, expected int, fn func([]*Record) b
 		batch, size = batch[:0], max(1, min(expected, 4*size, maxBatch))
 		return more
 	}
-	s.seek(span.Lo, func(r *Record) bool {
+	for r := range treeOf(s).Ascend(s.pivotAt(span.Lo)) {
 		batch = append(batch, r)
 		isPastSpan := len(batch)%boundInterval == 0 && span.Hi != "" && r.Key >= span.Hi
-		return (len(batch) < size && !isPastSpan) || flush()
-	})
+		if (len(batch) >= size || isPastSpan) && !flush() {
+			break
+		}
+	}
 	if len(batch) > 0 {
 		flush()
 	}
@@ -118,9 +113,9 @@ func (s *Store) DescendBatches(span base.Span, expected int, fn func([]*Record) 
 		return len(batch) < size || flush()
 	}
 	if span.Hi == "" {
-		treeOf(s).Reverse(collect)
+		treeOf(s).Backward()(collect)
 	} else {
-		treeOf(s).Descend(s.pivotAt(span.Hi), collect)
+		treeOf(s).Descend(s.pivotAt(span.Hi))(collect)
 	}
 	if len(batch) > 0 {
 		flush()
@@ -143,10 +138,9 @@ func (s *Store) prefetch(records []*Record) {
 	s.prefetchSink = sum
 }
 
-// prefetchValues is like prefetch, but also loads the middle and the end of each value: one of 100
-// bytes can span three cache lines.
-func (s *Store) prefetchValues(records []*Record) {
-	s.prefetch(records)
+// prefetchValueEnds adds to prefetch the middle and the end of each value: one of 100 bytes can
+// span three cache lines.
+func (s *Store) prefetchValueEnds(records []*Record) {
 	for _, r := range records {
 		if data := r.newest.data; data != "" {
 			s.prefetchSink += int(data[len(data)/2]) + int(data[len(data)-1])

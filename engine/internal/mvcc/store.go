@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/tidwall/btree"
+	"github.com/tidwall/btree/v2"
 
 	"conclave/engine/internal/base"
 )
@@ -20,23 +20,19 @@ type Store struct {
 	recent       *recentWrites // nil until the first call of Between
 	garbage      garbage
 	tree         *recordTree
-	hint         btree.PathHint // the keys that are added or removed are often consecutive
-	scan         *scanBuffer    // nil until the first scan
-	prefetchSink int            // keeps the compiler from removing the loads of prefetch
+	scan         *scanBuffer // nil until the first scan
+	prefetchSink int         // keeps the compiler from removing the loads of prefetch
 }
 
 // recordTree is a B-tree without its methods, which treeOf restores; see "Compile time" in
 // contributing.md.
-type recordTree btree.BTreeG[*Record]
+type recordTree btree.Table[*Record]
 
-func treeOf(s *Store) *btree.BTreeG[*Record] { return (*btree.BTreeG[*Record])(s.tree) }
-
-// treeDegree gives the B-tree nodes of up to 255 records, so a scan of 100 visits few nodes.
-const treeDegree = 128
+func treeOf(s *Store) *btree.Table[*Record] { return (*btree.Table[*Record])(s.tree) }
 
 // New returns an empty store.
 func New() *Store {
-	tree := btree.NewBTreeGOptions(lessByKey, btree.Options{Degree: treeDegree, NoLocks: true})
+	tree := btree.NewTableOptions(btree.TableOptions[*Record]{Compare: compareKeys})
 	return &Store{index: newIndex(), tree: (*recordTree)(tree)}
 }
 
@@ -64,7 +60,7 @@ func (s *Store) Ensure(key string) *Record {
 	}
 	r := newRecord(key)
 	s.index.add(h, r)
-	treeOf(s).SetHint(r, &s.hint)
+	treeOf(s).Insert(r)
 	return r
 }
 
@@ -75,7 +71,7 @@ func (s *Store) Remove(r *Record) {
 		panic(fmt.Sprintf("mvcc: Remove(%q), has versions: %v, found: %v",
 			r.Key, r.HasVersion(), s.Find(r.Key) == r))
 	}
-	treeOf(s).DeleteHint(r, &s.hint)
+	treeOf(s).Delete(r)
 	if s.last == r {
 		s.last = nil
 	}
@@ -84,7 +80,7 @@ func (s *Store) Remove(r *Record) {
 // Split moves the records with keys from at upward into a new store, and returns it. It takes time
 // in proportion to the smaller half, so that splitting off one small range after another is cheap.
 func (s *Store) Split(at string) *Store {
-	middle, _ := treeOf(s).GetAt(s.Len() / 2)
+	middle := treeOf(s).GetAt(s.Len() / 2)
 	lowIsSmaller, span := middle != nil && middle.Key >= at, base.Span{Lo: at}
 	if lowIsSmaller {
 		span = base.Span{}
@@ -95,14 +91,13 @@ func (s *Store) Split(at string) *Store {
 			return false
 		}
 		small.index.add(hash(r.Key), r)
-		treeOf(small).Load(r)
+		treeOf(small).PushBack(r)
 		return true
 	})
-	treeOf(small).Scan(func(r *Record) bool {
+	for r := range treeOf(small).All() {
 		large.index.remove(hash(r.Key), r)
 		treeOf(large).Delete(r)
-		return true
-	})
+	}
 	if large.Len() < len(large.index.buckets) { // release unused memory
 		large.index.rebuild()
 	}

@@ -3,7 +3,7 @@ package txn
 import (
 	"slices"
 
-	"github.com/tidwall/btree"
+	"github.com/tidwall/btree/v2"
 
 	"conclave/engine/internal/base"
 )
@@ -52,7 +52,7 @@ func (b *buffer) find(key string) (int, bool) {
 // get returns the buffered write of key, if there is one (R1).
 func (b *buffer) get(key string) (base.Write, bool) {
 	if b.tree != nil {
-		return treeOf(b).Get(key)
+		return treeOf(b).Lookup(key)
 	}
 	if i, found := b.find(key); found {
 		return b.small[i], true
@@ -90,10 +90,9 @@ func (b *buffer) put(key string, v base.Value, check base.TS) {
 	w.Key, w.Value, w.CheckTS = key, v, check
 }
 
-// putTree implements put for the B-tree. Load has a fast path for a key after the last one, the
-// usual case in a large transaction. Only an existing key is looked up twice.
+// putTree implements put for the B-tree. Only an existing key is looked up twice.
 func (b *buffer) putTree(w base.Write) {
-	if old, found := treeOf(b).Load(w.Key, w); found {
+	if old, found := treeOf(b).Set(w.Key, w); found {
 		w.CheckTS = min(w.CheckTS, old.CheckTS)
 		treeOf(b).Set(w.Key, w)
 	}
@@ -115,7 +114,7 @@ func (b *buffer) remove(key string) {
 func (b *buffer) convertToTree() {
 	b.tree = new(writeTree)
 	for _, w := range b.small {
-		treeOf(b).Load(w.Key, w)
+		treeOf(b).PushBack(w.Key, w)
 	}
 	b.small = nil
 }
@@ -123,7 +122,7 @@ func (b *buffer) convertToTree() {
 // ascend calls fn for the writes within the span, in key order, until it returns false.
 func (b *buffer) ascend(s base.Span, fn func(base.Write) bool) {
 	if b.tree != nil {
-		treeOf(b).Ascend(s.Lo, func(key string, w base.Write) bool { return s.Contains(key) && fn(w) })
+		treeOf(b).Ascend(s.Lo)(func(key string, w base.Write) bool { return s.Contains(key) && fn(w) })
 		return
 	}
 	for i, _ := b.find(s.Lo); i < len(b.small); i++ {
@@ -147,9 +146,9 @@ func (b *buffer) descend(s base.Span, fn func(base.Write) bool) {
 			}
 		}
 	case s.Hi == "":
-		treeOf(b).Reverse(visit)
+		treeOf(b).Backward()(visit)
 	default:
-		treeOf(b).Descend(s.Hi, visit)
+		treeOf(b).Descend(s.Hi)(visit)
 	}
 }
 
@@ -176,12 +175,7 @@ func (b *buffer) all() []base.Write {
 	if b.tree == nil {
 		return b.small
 	}
-	writes := make([]base.Write, 0, treeOf(b).Len())
-	treeOf(b).Scan(func(_ string, w base.Write) bool {
-		writes = append(writes, w)
-		return true
-	})
-	return writes
+	return slices.AppendSeq(make([]base.Write, 0, b.len()), treeOf(b).Values())
 }
 
 // keysIn returns the written keys in the span, in key order, and how many of them are deletions. If
