@@ -1,7 +1,11 @@
 package txn
 
 import (
+	"cmp"
+	"maps"
+	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -83,5 +87,45 @@ func checkSpan(t *rapid.T, b *buffer, sorted []base.Write, span base.Span) {
 	keys, n = b.keysIn(&span, values, false)
 	if len(keys)-n != values || span.Hi != keys[len(keys)-1]+"\x00" {
 		t.Fatalf("keysIn with limit %d = %v, span ends at %q", values, keys, span.Hi)
+	}
+}
+
+// A large buffer is a B-tree of several levels, whose inner nodes compare the first eight bytes of
+// the keys. So some keys are shorter than that, and some differ only later.
+func TestLargeBufferMatchesMap(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	prefixes := []string{"", "\x00", "accounts/", "\xff\xff\xff\xff\xff\xff\xff\xff"}
+	randomKey := func() string { return prefixes[random.IntN(len(prefixes))] + strconv.Itoa(random.IntN(4000)) }
+	var b buffer
+	model := map[string]base.TS{}
+	for step := 1; step <= 40_000; step++ {
+		key, check := randomKey(), base.TS(1+random.IntN(9))
+		old, found := model[key]
+		if w, has := b.get(key); has != found || w.CheckTS != old {
+			t.Fatalf("step %d: get(%q) = %v, %v; want the check timestamp %d", step, key, w, has, old)
+		}
+		if random.IntN(4) == 0 {
+			b.remove(key)
+			delete(model, key)
+		} else {
+			b.put(key, base.Value{}, check)
+			model[key] = min(check, cmp.Or(old, check))
+		}
+		if step%4000 == 0 {
+			checkBothDirections(t, &b, slices.Sorted(maps.Keys(model)), base.Span{Lo: randomKey(), Hi: randomKey()})
+		}
+	}
+	if b.tree == nil || b.len() != len(model) {
+		t.Fatalf("the buffer has %d writes, want a tree of %d", b.len(), len(model))
+	}
+}
+
+// checkBothDirections checks that a scan gives those of the sorted keys that are in the span.
+func checkBothDirections(t *testing.T, b *buffer, sorted []string, span base.Span) {
+	want := slices.DeleteFunc(sorted, func(key string) bool { return !span.Contains(key) })
+	for _, isReverse := range []bool{false, true} {
+		if got, _ := b.keysIn(&span, 0, isReverse); !slices.Equal(got, want) {
+			t.Fatalf("%v, reverse %v: got %d keys, want %d", span, isReverse, len(got), len(want))
+		}
 	}
 }
