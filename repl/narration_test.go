@@ -15,7 +15,7 @@ func TestNarrationHasTheDefaultForeground(t *testing.T) {
 		environment := map[string]string{"TERM": term}
 		text.Style.Palette = palette.For(func(name string) (string, bool) { return environment[name], true })
 		got := string(text.Append(nil, &session.Result{Stmt: lang.Say{Text: "Bob pays."}, Status: session.OK}))
-		if want := "  \x1b[1mBob pays.\x1b[0m\n"; got != want {
+		if want := "  \x1b[1mBob pays.\x1b[m\n"; got != want {
 			t.Errorf("%s: got %q, want %q", term, got, want)
 		}
 	}

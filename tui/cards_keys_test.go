@@ -9,7 +9,7 @@ import (
 	"testing"
 	"unicode"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/util/testutil/testsize"
 	"conclave/util/text/phrase"

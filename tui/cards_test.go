@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/engine"
 	"conclave/engine/protocol/timestamp"
@@ -312,9 +312,9 @@ func TestSelectedCardScrollsAndEnlarges(t *testing.T) {
 func TestMouseSelectsAndScrollsCards(t *testing.T) {
 	t.Parallel()
 	s := busyNode(t, 80, 24)
-	s.send(tea.MouseMsg{X: 56, Y: 3, Button: tea.MouseButtonLeft})
-	s.shows("[n2]").send(tea.MouseMsg{X: 12, Y: 3, Button: tea.MouseButtonWheelDown})
-	s.shows("[n1]", "↑2 ↓").send(tea.MouseMsg{X: 5, Y: 15, Button: tea.MouseButtonLeft})
+	s.send(tea.MouseClickMsg{X: 56, Y: 3, Button: tea.MouseLeft})
+	s.shows("[n2]").send(tea.MouseWheelMsg{X: 12, Y: 3, Button: tea.MouseWheelDown})
+	s.shows("[n1]", "↑2 ↓").send(tea.MouseClickMsg{X: 5, Y: 15, Button: tea.MouseLeft})
 	s.hides("[n1]", "↑2 ↓").hasPrompt("kv[T41*]> ")
 }
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/engine"
 	"conclave/engine/view"
@@ -37,7 +37,7 @@ func (s *harness) clickOn(text string) *harness {
 	s.t.Helper()
 	for y, line := range slices.Backward(strings.Split(s.screen(), "\n")) {
 		if before, _, found := strings.Cut(line, text); found {
-			s.send(tea.MouseMsg{X: len([]rune(before)), Y: y, Button: tea.MouseButtonLeft})
+			s.send(tea.MouseClickMsg{X: len([]rune(before)), Y: y, Button: tea.MouseLeft})
 			return s
 		}
 	}
@@ -246,7 +246,7 @@ func TestElectionCountsDown(t *testing.T) {
 	for name, s := range map[string]*harness{
 		"enter":         crash(5).press("enter"),
 		"an inspection": crash(28).enter("NODES"),
-		"a held clock": crash(5).ctrl(tea.KeyCtrlO).shows("clock is held").ctrl(tea.KeyCtrlO).
+		"a held clock": crash(5).ctrl('o').shows("clock is held").ctrl('o').
 			press("enter"),
 		"BACK": crash(28).enter("KILL n2", "BACK").shows("‖ paused").resume(),
 	} {
@@ -290,7 +290,7 @@ func TestClockStandsStill(t *testing.T) {
 	for name, s := range map[string]*harness{
 		"a paste":     fresh().paste(crash + "\n").enter("NODES").shows("space lets time run"),
 		"a colon":     fresh().press(":"+crash, "enter"),
-		"ctrl-o":      fresh().ctrl(tea.KeyCtrlO).enter(crash).shows("clock held"),
+		"ctrl-o":      fresh().ctrl('o').enter(crash).shows("clock held"),
 		"AFTER":       fresh().enter("AFTER 1s KILL n2").shows("ADVANCE or LOAD"),
 		"STEP":        fresh().enter(crash + "; STEP"),
 		"a lock wait": fresh().enter("a: BEGIN; LOCK bob", "b: BEGIN; LOCK bob"),
@@ -336,7 +336,7 @@ func TestOffersByClick(t *testing.T) {
 			shows("is lost")
 		s.ticks = 10_000
 		s.clickOn("▶ resume").shows("unavailable")
-		s.send(tea.MouseMsg{X: w / 2, Y: 3, Button: tea.MouseButtonLeft})
+		s.send(tea.MouseClickMsg{X: w / 2, Y: 3, Button: tea.MouseLeft})
 		s.clickOn("[KILL n2]").shows("n2 is down").clickOn("[RECOVER n2]").shows("→ replayed")
 	}
 }

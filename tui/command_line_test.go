@@ -4,15 +4,13 @@ import (
 	"strings"
 	"testing"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/tui/internal/screen"
 )
 
 func (s *harness) paste(text string) *harness {
-	msg := burstOf(text)
-	msg.Paste = true
-	s.send(msg)
+	s.send(tea.PasteMsg{Content: text})
 	return s
 }
 
@@ -65,8 +63,8 @@ func TestLineThatIsTooLongRefusesPaste(t *testing.T) {
 
 func TestOnlyAPressOfTheLeftButtonIsAClick(t *testing.T) {
 	s := newHarness(t, "", 80, 24)
-	s.send(tea.MouseMsg{X: 40, Y: 3, Button: tea.MouseButtonRight})
-	s.send(tea.MouseMsg{X: 40, Y: 3, Button: tea.MouseButtonLeft, Action: tea.MouseActionRelease})
-	s.hides("[n2]").send(tea.MouseMsg{X: 40, Y: 3, Button: tea.MouseButtonLeft})
+	s.send(tea.MouseClickMsg{X: 40, Y: 3, Button: tea.MouseRight})
+	s.send(tea.MouseReleaseMsg{X: 40, Y: 3, Button: tea.MouseLeft})
+	s.hides("[n2]").send(tea.MouseClickMsg{X: 40, Y: 3, Button: tea.MouseLeft})
 	s.shows("[n2]")
 }

@@ -1,6 +1,6 @@
 package tui
 
-import tea "github.com/charmbracelet/bubbletea"
+import tea "charm.land/bubbletea/v2"
 
 // A dialog asks for confirmation in the row of notices. The key that opened it may have been meant
 // as text: a user who types "quit" or "KILL n1" among the single keys opens a dialog with the first

@@ -69,6 +69,7 @@
 //
 // # Model and jobs
 //
+// Package terminal reads the keyboard, and forwardKeys (run_input.go) sends each key to the program.
 // There is one tea.Model. It gives each key to a stack of input modes (mode.go), such as a dialog,
 // the prompt or the single keys. The first row of their tables whose key and condition match takes
 // the key:

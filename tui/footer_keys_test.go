@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	tea "github.com/charmbracelet/bubbletea"
-
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/screen"
 )
@@ -49,7 +47,7 @@ var footerViews = map[string]func(t *testing.T) *harness{
 	"typing":       func(t *testing.T) *harness { return withWork(t).press("GE") },
 	"SQL":          func(t *testing.T) *harness { return withWork(t).enter("SELECT 1").press("+") },
 	"history search": func(t *testing.T) *harness {
-		return withWork(t).ctrl(tea.KeyCtrlR).press("PUT").ctrl(tea.KeyCtrlR)
+		return withWork(t).ctrl('r').press("PUT").ctrl('r')
 	},
 	"table":             func(t *testing.T) *harness { return withWork(t).enter("WAL n1") },
 	"table, no prompt":  func(t *testing.T) *harness { return withWork(t).enter("HELP").press("esc") },
@@ -115,9 +113,9 @@ var keysOfLabel = map[string][]string{
 	"1…9": {"2"}, "type": {"x"}, "KILL": {"KILL space n2 enter"}, "esc e": {"esc e"}, "esc n b": {"esc n", "esc b"},
 }
 
-var controlKeys = map[string]tea.KeyType{
-	"ctrl-c": tea.KeyCtrlC, "ctrl-d": tea.KeyCtrlD, "ctrl-g": tea.KeyCtrlG, "ctrl-l": tea.KeyCtrlL,
-	"ctrl-o": tea.KeyCtrlO, "ctrl-r": tea.KeyCtrlR, "ctrl-s": tea.KeyCtrlS,
+var controlKeys = map[string]rune{
+	"ctrl-c": 'c', "ctrl-d": 'd', "ctrl-g": 'g', "ctrl-l": 'l',
+	"ctrl-o": 'o', "ctrl-r": 'r', "ctrl-s": 's',
 }
 
 // oppositeKeys has the keys that leave the end of a list, at which a key has nothing to do.
@@ -239,7 +237,7 @@ func TestFiltersSayHowMuchTheyHaveSearched(t *testing.T) {
 func TestTablesCloseWithoutAScript(t *testing.T) {
 	const title = "─ WAL n1 ─"
 	s := withWork(t).enter("WAL n1").shows(title, "ctrl-l close")
-	s.press("GET a").ctrl(tea.KeyCtrlL).hides(title, "ctrl-l").hasPrompt("kv> GET a").press("ctrl+c")
+	s.press("GET a").ctrl('l').hides(title, "ctrl-l").hasPrompt("kv> GET a").press("ctrl+c")
 	s.enter("WAL n1").press("esc").shows(title, "esc close").press("esc").hides(title).hasPrompt("kv> ▏")
 	s.press("esc", "E").shows("[events]", "esc close").press("esc").hides("[events]")
 	// A typed statement opens the prompt, and leaves the events in view until a table arrives.

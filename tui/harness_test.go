@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	_ "conclave/engine/enginetest/steady"
 	"conclave/repl"
@@ -165,41 +165,33 @@ func (s *harness) runCmd(cmd tea.Cmd) {
 }
 
 // namedKeys maps key names to the keys that are not runes.
-var namedKeys = map[string]tea.KeyType{
-	"enter":     tea.KeyEnter,
-	"tab":       tea.KeyTab,
-	"esc":       tea.KeyEsc,
-	"up":        tea.KeyUp,
-	"down":      tea.KeyDown,
-	"left":      tea.KeyLeft,
-	"right":     tea.KeyRight,
-	"backspace": tea.KeyBackspace,
-	"ctrl+c":    tea.KeyCtrlC,
-	"space":     tea.KeySpace,
-	"pgup":      tea.KeyPgUp,
-	"pgdown":    tea.KeyPgDown,
-	"home":      tea.KeyHome,
-	"end":       tea.KeyEnd,
-	"shift+tab": tea.KeyShiftTab,
+var namedKeys = map[string]tea.KeyPressMsg{
+	"enter":     {Code: tea.KeyEnter},
+	"tab":       {Code: tea.KeyTab},
+	"esc":       {Code: tea.KeyEsc},
+	"up":        {Code: tea.KeyUp},
+	"down":      {Code: tea.KeyDown},
+	"left":      {Code: tea.KeyLeft},
+	"right":     {Code: tea.KeyRight},
+	"backspace": {Code: tea.KeyBackspace},
+	"ctrl+c":    ctrlKey('c'),
+	"space":     {Code: tea.KeySpace, Text: " "},
+	"pgup":      {Code: tea.KeyPgUp},
+	"pgdown":    {Code: tea.KeyPgDown},
+	"home":      {Code: tea.KeyHome},
+	"end":       {Code: tea.KeyEnd},
+	"shift+tab": {Code: tea.KeyTab, Mod: tea.ModShift},
 }
 
 // press sends keys. Each argument is a key name, or text to be typed rune by rune.
 func (s *harness) press(keys ...string) *harness {
 	for _, name := range keys {
-		if typ, ok := namedKeys[name]; ok {
-			msg := tea.KeyMsg{Type: typ}
-			if name == "space" {
-				msg.Runes = []rune{' '}
-			}
-			s.send(msg)
+		if key, ok := namedKeys[name]; ok {
+			s.send(key)
 			continue
 		}
 		for _, r := range name {
-			msg := tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune{r}}
-			if r == ' ' {
-				msg.Type = tea.KeySpace
-			}
-			s.send(msg)
+			s.send(keyOf(string(r)))
 		}
 	}
 	return s
@@ -218,7 +210,7 @@ func (s *harness) pressUntil(key, text string) *harness {
 	return s
 }
 
-func (s *harness) screen() string { return s.root().View() }
+func (s *harness) screen() string { return s.root().View().Content }
 
 // svg returns the screen in colour.
 func (s *harness) svg(title string) string {
@@ -260,12 +252,15 @@ func newHistory(t testing.TB) *terminal.History {
 	return h
 }
 
-func keyOf(name string) tea.KeyMsg {
-	if typ, ok := namedKeys[name]; ok {
-		return tea.KeyMsg{Type: typ}
+// keyOf returns a key of namedKeys, or the key of one character.
+func keyOf(name string) tea.KeyPressMsg {
+	if key, ok := namedKeys[name]; ok {
+		return key
 	}
-	return tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(name)}
+	return tea.KeyPressMsg{Code: []rune(name)[0], Text: name}
 }
+
+func ctrlKey(letter rune) tea.KeyPressMsg { return tea.KeyPressMsg{Code: letter, Mod: tea.ModCtrl} }
 
 // timeout is how long a test waits for another process or goroutine.
 const timeout = time.Minute
@@ -291,7 +286,8 @@ func runPanickingDashboard() int {
 	sess, _ := session.New(session.Config{ReadFile: func(string) ([]byte, error) {
 		panic("in a job")
 	}})
-	w := &World{Sessions: sess, In: os.Stdin, Out: os.Stdout, Profile: style.NoColour}
+	tty, _ := terminal.Open(os.Stdin, os.Stdout, os.LookupEnv)
+	w := &World{Sessions: sess, Terminal: tty, Out: os.Stdout, Profile: style.NoColour}
 	w.Complete = func(string, int) (string, []string, string) { panic("in Update") }
 	if _, err := Run(w); err != nil {
 		return 7

@@ -6,45 +6,18 @@ import (
 	"testing"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
-
 	"conclave/tui/internal/screen"
 )
-
-func burstOf(runes string) tea.KeyMsg {
-	return tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(runes)}
-}
 
 const transferScript = "PUT bob 10\nPUT joe 2\nUSE alice ON n3\nUSE main\nalice: BEGIN\n" +
 	"alice: PUT bob 3\nalice: PUT joe 9\nSAY Now she commits.\nalice: COMMIT => COMMITTED\n" +
 	"carol: GET bob => 3\n"
 
-func TestBurstIsSplitIntoKeys(t *testing.T) {
-	one, all := newHarness(t, transferScript, 120, 40), newHarness(t, transferScript, 120, 40)
-	one.pressUntil("space", "Now she commits").press("nnn")
-	all.pressUntil("space", "Now she commits").send(burstOf("nnn"))
-	if one.screen() != all.screen() {
-		t.Errorf("three keys in a burst give\n%s\nbut one by one they give\n%s", all.screen(),
-			one.screen())
-	}
-	all.shows("votes")
-	all.send(burstOf("::GET bob"))
-	if got := all.m.ui.Command.Text; got != ":GET bob" {
-		t.Errorf("command line = %q", got)
-	}
-	all.press("esc").send(burstOf("qq"))
-	if !all.quit {
-		t.Error("a burst of qq did not quit")
-	}
-}
-
 func TestPasteJoinsLines(t *testing.T) {
 	s := newHarness(t, transferScript, 80, 24)
 	s.press(":# only a comment", "enter", ":;", "enter")
-	paste := burstOf(
+	s.paste(
 		"# two\na: BEGIN -- first\nSAY Now\nGET x => 1\nUSE b\nGET y\na: END\nSELECT 1")
-	paste.Paste = true
-	s.send(paste)
 	const want = "a: BEGIN; main: GET x => 1; USE b; b: GET y; a: COMMIT; b: SELECT 1"
 	if got := s.m.ui.Command.Text; got != want {
 		t.Errorf("command line = %q", got)
@@ -53,9 +26,7 @@ func TestPasteJoinsLines(t *testing.T) {
 
 func TestPasteIsNotShortcuts(t *testing.T) {
 	s := newHarness(t, transferScript, 80, 24)
-	paste := burstOf("PUT q 1\nPUT nnn 2\x1b[2J\n")
-	paste.Paste = true
-	s.send(paste)
+	s.paste("PUT q 1\nPUT nnn 2\x1b[2J\n")
 	if s.quit || len(s.m.driver.Sessions().Journal()) > 0 {
 		t.Fatal("pasted text acted as shortcuts")
 	}

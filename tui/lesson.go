@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/repl/course/lesson"
 	"conclave/repl/course/syllabus"

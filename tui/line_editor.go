@@ -2,8 +2,9 @@ package tui
 
 import (
 	"strings"
+	"unicode/utf8"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/repl/terminal"
 	"conclave/tui/internal/screen"
@@ -32,9 +33,9 @@ func (f *textField) insert(text string) bool {
 }
 
 // edit handles a character, or a key that moves the cursor or changes the text.
-func (f *textField) edit(msg tea.KeyMsg) (cmd tea.Cmd, handled bool) {
+func (f *textField) edit(msg tea.KeyPressMsg) (cmd tea.Cmd, handled bool) {
 	if isText(msg) {
-		f.insert(singleLine(string(msg.Runes)))
+		f.insert(singleLine(msg.Text))
 		return nil, true
 	}
 	line := widget.Line{Text: f.Text, Cursor: f.Cursor, Killed: f.killed}.Edit(msg)
@@ -46,7 +47,13 @@ func (f *textField) edit(msg tea.KeyMsg) (cmd tea.Cmd, handled bool) {
 }
 
 // isText reports whether a key types a character.
-func isText(msg tea.KeyMsg) bool { return len(msg.Runes) > 0 && !msg.Alt }
+func isText(msg tea.KeyPressMsg) bool { return msg.Text != "" }
+
+// firstRune returns the character that a key types, without any combining marks.
+func firstRune(msg tea.KeyPressMsg) rune {
+	r, _ := utf8.DecodeRuneInString(msg.Text)
+	return r
+}
 
 // lineEditor edits the line of the prompt and of the command line. It adds the history and
 // completion to a text field.
@@ -85,7 +92,7 @@ func (e *lineEditor) bindings() []binding {
 }
 
 // edit handles the keys that have no binding.
-func (e *lineEditor) edit(msg tea.KeyMsg) (cmd tea.Cmd, handled bool) {
+func (e *lineEditor) edit(msg tea.KeyPressMsg) (cmd tea.Cmd, handled bool) {
 	old := e.line.Input
 	e.field.edit(msg)
 	if e.line.Text != old.Text {
@@ -200,9 +207,9 @@ func (e *lineEditor) searchMode() mode {
 			{keys: "ctrl+g ctrl+c", do: cancel, hint: "cancel"},
 			{keys: "esc", do: end, hint: "edit the line"},
 		},
-		otherKey: func(msg tea.KeyMsg) (tea.Cmd, bool) {
+		otherKey: func(msg tea.KeyPressMsg) (tea.Cmd, bool) {
 			if isText(msg) {
-				addText(string(msg.Runes))
+				addText(msg.Text)
 			}
 			return nil, isText(msg)
 		},

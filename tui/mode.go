@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/tui/internal/screen"
 )
@@ -23,7 +23,7 @@ type mode struct {
 
 	// These are optional. otherKey may handle a key that no binding takes. If the key is still not
 	// handled, onUnhandled runs, usually to close the mode, and the key goes on to the modes below.
-	otherKey    func(tea.KeyMsg) (cmd tea.Cmd, handled bool)
+	otherKey    func(tea.KeyPressMsg) (cmd tea.Cmd, handled bool)
 	onUnhandled func()
 	// paste takes pasted text, which never matches a binding.
 	paste func(text string) tea.Cmd
@@ -70,13 +70,8 @@ func ifElse(condition bool, then, otherwise string) string {
 	return otherwise
 }
 
-func (b *binding) hasKey(msg tea.KeyMsg) bool {
-	names := strings.Fields(b.keys)
-	if i := slices.Index(names, "space"); i >= 0 {
-		// Bubble Tea names this key " ", which a list that is separated by spaces cannot hold.
-		names[i] = " "
-	}
-	return key.Matches(msg, key.NewBinding(key.WithKeys(names...)))
+func (b *binding) hasKey(msg tea.KeyPressMsg) bool {
+	return key.Matches(msg, key.NewBinding(key.WithKeys(strings.Fields(b.keys)...)))
 }
 
 func (b *binding) isEnabled() bool { return b.when == nil || b.when() }
@@ -91,7 +86,7 @@ func (b *binding) describe(words string) screen.Hint {
 	return screen.Hint{Key: label, Words: words}
 }
 
-func (m *mode) handleKey(msg tea.KeyMsg) (cmd tea.Cmd, handled bool) {
+func (m *mode) handleKey(msg tea.KeyPressMsg) (cmd tea.Cmd, handled bool) {
 	for _, b := range m.bindings {
 		if !b.hasKey(msg) || !b.isEnabled() {
 			continue
@@ -156,16 +151,16 @@ func (m *model) globalMode() mode {
 		return m.holdClock(!m.isClockHeld)
 	}
 	return mode{name: "global", bindings: []binding{
-		{keys: "ctrl+z", cmd: m.world.suspend},
+		{keys: "ctrl+z", do: m.world.suspend},
 		{keys: "ctrl+l", when: func() bool { return m.prompt.isOpen && !isInList }, cmd: m.prompt.clear},
-		{keys: "ctrl+l", cmd: m.world.redraw},
+		{keys: "ctrl+l", cmd: redraw},
 		{keys: "ctrl+c", when: isAwayFromPrompt, cmd: m.quitDialog.open},
 		{keys: "ctrl+o", when: canHoldClock, cmd: toggleClock},
 	}}
 }
 
 // handleKey gives a key to the first mode that handles it.
-func (s modeStack) handleKey(msg tea.KeyMsg) tea.Cmd {
+func (s modeStack) handleKey(msg tea.KeyPressMsg) tea.Cmd {
 	for i := range s {
 		if s[i].isOff {
 			continue
@@ -193,7 +188,7 @@ func (s modeStack) handlePaste(text string) tea.Cmd {
 }
 
 // hasKey reports whether a key is in any table, whatever its condition.
-func (s modeStack) hasKey(msg tea.KeyMsg) bool {
+func (s modeStack) hasKey(msg tea.KeyPressMsg) bool {
 	return slices.ContainsFunc(s, func(m mode) bool {
 		return slices.ContainsFunc(m.bindings, func(b binding) bool { return b.hasKey(msg) })
 	})

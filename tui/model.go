@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/repl/lang/input"
 	"conclave/repl/terminal"
@@ -181,7 +181,7 @@ func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
 		cmd = m.finishAnimation()
-		m.w, m.h = withDefaultSize(msg)
+		m.w, m.h = msg.Width, msg.Height
 		m.refreshScene()
 	case jobResult:
 		m.hasNewResult = m.hasNewResult || len(msg.results) > 0
@@ -203,15 +203,15 @@ func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	case backgroundMsg:
 		m.handleBackground(msg)
 	case processContinuedMsg:
-		cmd = m.world.restoreScreen()
-	case tea.KeyMsg:
-		cmd = tea.Batch(m.finishAnimation(), m.handleKeyMsg(msg))
+		m.world.program.leaveScreen(func() {})
+	case tea.KeyPressMsg:
+		cmd = tea.Batch(m.finishAnimation(), m.handleKey(msg))
+		m.requestNextKey()
+	case tea.PasteMsg:
+		cmd = tea.Batch(m.finishAnimation(), m.handlePaste(msg.Content))
 		m.requestNextKey()
 	case tea.MouseMsg:
 		cmd = m.handleMouse(msg)
-		m.requestNextKey()
-	default:
-		// Unrecognised terminal input must not block the next key.
 		m.requestNextKey()
 	}
 	// Any message may have changed the selection or the scene.
@@ -240,11 +240,6 @@ func (m *model) keepLayout() {
 	screen.KeepLayout(m.displayedScene(), &m.ui, m.w, m.h, m.styles)
 }
 
-// withDefaultSize assumes 80x24 for a terminal that reports no size, as a serial line does.
-func withDefaultSize(size tea.WindowSizeMsg) (w, h int) {
-	return cmp.Or(size.Width, 80), cmp.Or(size.Height, 24)
-}
-
 // requestNextKey lets the gate, which holds input back until the previous key has been handled,
 // deliver the next key. While quitting it does not, so that later input is left for the plain
 // prompt.
@@ -254,13 +249,13 @@ func (m *model) requestNextKey() {
 	}
 }
 
-func (m *model) View() string {
+func (m *model) View() tea.View {
 	if m.w == 0 || m.h == 0 {
-		return ""
+		return tea.View{}
 	}
 	m.ui.Hints = m.hints()
 	m.ui.Opening = m.titlePage()
-	return screen.Screen(m.displayedScene(), &m.ui, m.w, m.h, m.styles)
+	return tea.NewView(screen.Screen(m.displayedScene(), &m.ui, m.w, m.h, m.styles))
 }
 
 // displayedScene returns a copy of the scene with the model's playback state and notice added.
@@ -343,27 +338,13 @@ func (m *model) isTooSmall() bool {
 	return m.w > 0 && (m.w < layout.LeastWidth || m.h < layout.LeastHeight)
 }
 
-// handleKeyMsg splits runes that were read in one burst into separate keys. Pasted text is never
-// treated as shortcuts.
-func (m *model) handleKeyMsg(msg tea.KeyMsg) tea.Cmd {
-	if msg.Paste {
-		m.sessionName.reset()
-		return m.modes().handlePaste(string(msg.Runes))
-	}
-	if isOneKey := len(msg.Runes) <= 1 || msg.Alt; isOneKey {
-		return m.handleKey(msg)
-	}
-	var cmds []tea.Cmd
-	for _, r := range msg.Runes {
-		cmds = append(cmds, m.handleKey(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune{r}}))
-		if m.isQuitting {
-			break
-		}
-	}
-	return tea.Batch(cmds...)
+// handlePaste never treats text as shortcuts.
+func (m *model) handlePaste(text string) tea.Cmd {
+	m.sessionName.reset()
+	return m.modes().handlePaste(text)
 }
 
-func (m *model) handleKey(msg tea.KeyMsg) tea.Cmd {
+func (m *model) handleKey(msg tea.KeyPressMsg) tea.Cmd {
 	m.notice = ""
 	m.hasNewResult = false
 	// A later key cancels a tab that waits for a job.

@@ -1,24 +1,23 @@
 package tui
 
 import (
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/tui/internal/screen"
 )
 
 // handleMouse handles a click, and scrolls what is under the wheel.
 func (m *model) handleMouse(msg tea.MouseMsg) tea.Cmd {
-	wheelLines := map[tea.MouseButton]int{
-		tea.MouseButtonWheelUp:   -3,
-		tea.MouseButtonWheelDown: 3,
-	}[msg.Button]
-	isClick := msg.Button == tea.MouseButtonLeft && msg.Action == tea.MouseActionPress
+	mouse := msg.Mouse()
+	wheelLines := map[tea.MouseButton]int{tea.MouseWheelUp: -3, tea.MouseWheelDown: 3}[mouse.Button]
+	_, isPress := msg.(tea.MouseClickMsg)
+	isClick := isPress && mouse.Button == tea.MouseLeft
 	switch {
 	case wheelLines != 0:
-		m.selectCardAt(msg.X, msg.Y)
+		m.selectCardAt(mouse.X, mouse.Y)
 		screen.ScrollBy(m.scene, &m.ui, m.w, m.h, wheelLines, m.styles)
 	case isClick && !m.overlays.isOpen():
-		return m.handleClick(msg.X, msg.Y)
+		return m.handleClick(mouse.X, mouse.Y)
 	}
 	return nil
 }

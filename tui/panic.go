@@ -3,7 +3,7 @@ package tui
 import (
 	"sync/atomic"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/repl/session/crashreport"
 )
@@ -26,7 +26,7 @@ func (m *recoveringModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 	return m, m.wrap(cmd)
 }
 
-func (m *recoveringModel) View() (view string) {
+func (m *recoveringModel) View() (view tea.View) {
 	m.try(func() { view = m.inner.View() })
 	return view
 }

@@ -3,8 +3,6 @@ package tui
 import (
 	"strings"
 	"testing"
-
-	tea "github.com/charmbracelet/bubbletea"
 )
 
 func TestPastedTabStaysInString(t *testing.T) {
@@ -12,9 +10,9 @@ func TestPastedTabStaysInString(t *testing.T) {
 	for name, keys := range map[string][]string{"prompt": nil, "single keys": {"esc"}, "command line": {"esc", ":"}} {
 		for _, text := range []string{"SELECT\tascii('\t') + 1000; GET a\n", "GET a\n\tSELECT ascii('\t') + 1000; GET a"} {
 			s := newHarness(t, "", 80, 24).press(keys...)
-			s.send(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(text), Paste: true})
+			s.paste(text)
 			s.press("enter")
-			if view := s.m.View(); !strings.Contains(view, "1009") {
+			if view := s.m.View().Content; !strings.Contains(view, "1009") {
 				t.Errorf("%s, %q:\n%s", name, text, view)
 			}
 		}
@@ -23,7 +21,7 @@ func TestPastedTabStaysInString(t *testing.T) {
 
 func TestPastedTabEndsWord(t *testing.T) {
 	s := newHarness(t, "", 80, 24).paste("PUT\ta\tb")
-	s.send(tea.KeyMsg{Type: tea.KeyCtrlW})
+	s.ctrl('w')
 	if got := s.m.ui.Command.Text; got != "PUT\ta\t" {
 		t.Errorf("line = %q", got)
 	}

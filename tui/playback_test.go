@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/engine"
 	"conclave/engine/view"
@@ -26,7 +26,7 @@ func animatedDashboard(t *testing.T) (m *model, press func(string) tea.Cmd) {
 	m = s.m
 	m.profile, m.styles = style.True, style.New("dark", style.True)
 	return m, func(key string) tea.Cmd {
-		_, cmd := m.Update(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(key)})
+		_, cmd := m.Update(keyOf(key))
 		return cmd
 	}
 }
@@ -38,12 +38,12 @@ func TestSceneChangesAfterAnimation(t *testing.T) {
 	if m.animation == nil || m.scene != before {
 		t.Fatal("the new scene is shown before the animation")
 	}
-	frames, first := 0, m.View()
+	frames, first := 0, m.View().Content
 	for ; m.animation != nil; frames++ {
 		if frames > 100 {
 			t.Fatal("the animation does not end")
 		}
-		if frames == 1 && m.View() == first {
+		if frames == 1 && m.View().Content == first {
 			t.Error("the second frame equals the first")
 		}
 		m.Update(animationTick{m.animation})
@@ -93,7 +93,7 @@ func TestNoAnimationWithoutColour(t *testing.T) {
 	if m.animation != nil || m.scene == before {
 		t.Error("the plain theme is animated")
 	}
-	if strings.Contains(m.View(), "\x1b") {
+	if strings.Contains(m.View().Content, "\x1b") {
 		t.Error("the plain theme has escape sequences")
 	}
 }

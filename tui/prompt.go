@@ -3,7 +3,7 @@ package tui
 import (
 	"slices"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/repl/lang"
 	"conclave/repl/lang/input"
@@ -89,7 +89,7 @@ func (p *promptLine) clear() tea.Cmd {
 	if m.ui.Focus.Panel == screen.Events {
 		m.ui.Focus = defaultFocus
 	}
-	return tea.Batch(m.closeTableOrChart(), m.world.redraw())
+	return tea.Batch(m.closeTableOrChart(), redraw())
 }
 
 // switchToCommandLine replaces the prompt by the command line. The prompt stays in use only if it

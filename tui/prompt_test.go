@@ -11,8 +11,6 @@ import (
 	"testing"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
-
 	"conclave/repl"
 	"conclave/repl/lang"
 	"conclave/repl/lang/input"
@@ -38,8 +36,8 @@ func (s *harness) start(line string, events int) *harness {
 	return s.paste(line).press("enter")
 }
 
-func (s *harness) ctrl(key tea.KeyType) *harness {
-	s.send(tea.KeyMsg{Type: key})
+func (s *harness) ctrl(letter rune) *harness {
+	s.send(ctrlKey(letter))
 	return s
 }
 
@@ -82,9 +80,9 @@ func TestPromptShowsSessionAndTransaction(t *testing.T) {
 	s.enter("BEGIN").hasPrompt("kv[T1]> ").enter("PUT bob 1").hasPrompt("kv[T1*]> ")
 	s.enter("USE alice", "KILL n3").hasPrompt("kv alice(2/3)> ")
 	s.enter("GTE bob").shows("did you mean GET").hasPrompt("kv alice(2/3)> ▏")
-	s.press("up").hasPrompt("kv alice(2/3)> GTE bob").ctrl(tea.KeyCtrlC).
+	s.press("up").hasPrompt("kv alice(2/3)> GTE bob").ctrl('c').
 		hasPrompt("kv alice(2/3)> ▏")
-	s.press("put").ctrl(tea.KeyCtrlR).hasPrompt("kv alice(2/3)> PUT bob 1")
+	s.press("put").ctrl('r').hasPrompt("kv alice(2/3)> PUT bob 1")
 }
 
 func TestPromptContinuesSQL(t *testing.T) {
@@ -92,8 +90,8 @@ func TestPromptContinuesSQL(t *testing.T) {
 	s := newHarness(t, "", 80, 24).enter("CREATE TABLE t (", "id INT PRIMARY KEY")
 	s.hasPrompt(" -> ").shows("CREATE TABLE t ( id INT PRIMARY KEY", "; ends the SQL statement")
 	s.enter(");", "INSERT INTO t VALUES (41);", "SELECT id + 1", "FROM t;").shows("42")
-	s.press("up").hasPrompt("kv> SELECT id + 1 FROM t;").ctrl(tea.KeyCtrlC)
-	s.enter("SELECT id").ctrl(tea.KeyCtrlC).hasPrompt("kv> ")
+	s.press("up").hasPrompt("kv> SELECT id + 1 FROM t;").ctrl('c')
+	s.enter("SELECT id").ctrl('c').hasPrompt("kv> ")
 }
 
 func TestPasteRunsLineByLineWithoutPlaying(t *testing.T) {
@@ -118,7 +116,7 @@ func TestEscapeSwitchesToSingleKeysAndBack(t *testing.T) {
 
 func TestSingleKeyAsksBeforeLosingWork(t *testing.T) {
 	t.Parallel()
-	s := newHarness(t, "", 80, 24).enter("PUT bob 1").ctrl(tea.KeyCtrlC).shows("Ctrl-D or QUIT")
+	s := newHarness(t, "", 80, 24).enter("PUT bob 1").ctrl('c').shows("Ctrl-D or QUIT")
 	s.press("esc", "q").shows("quit without saving?").press("n", "ctrl+c").
 		shows("quit without saving?")
 	s.press("esc", "quinn: GET bob", "enter").shows("quinn")
@@ -131,9 +129,9 @@ func TestSingleKeyAsksBeforeLosingWork(t *testing.T) {
 			press("esc", "q"),
 		"q at once":      newHarness(t, "", 80, 24).enter("NODES").press("esc", "q"),
 		"q after :":      newHarness(t, "", 80, 24).press(":PUT bob 1", "enter", "esc", "q"),
-		"ctrl-d at once": newHarness(t, "", 80, 24).enter("NODES").ctrl(tea.KeyCtrlD),
-		"ctrl-d twice": newHarness(t, "", 80, 24).enter("PUT bob 1").ctrl(tea.KeyCtrlD).
-			shows("quit without saving?").ctrl(tea.KeyCtrlD),
+		"ctrl-d at once": newHarness(t, "", 80, 24).enter("NODES").ctrl('d'),
+		"ctrl-d twice": newHarness(t, "", 80, 24).enter("PUT bob 1").ctrl('d').
+			shows("quit without saving?").ctrl('d'),
 		"QUIT": newHarness(t, "", 80, 24).enter("PUT bob 1", "QUIT"),
 	} {
 		if !s.quit {
@@ -217,7 +215,7 @@ func TestKeysWhileALinePlays(t *testing.T) {
 	s.press("+").shows("playing 2x").press("GET z").shows("votes 1/3", "ctrl-s pause")
 	s.press("oe", "enter").shows("committed @2", "→ 3")
 
-	s.start("MSET bob 4 zoe 5; GET bob", 4).press("WAL").ctrl(tea.KeyCtrlS).press("enter")
+	s.start("MSET bob 4 zoe 5; GET bob", 4).press("WAL").ctrl('s').press("enter")
 	s.shows("‖ paused", "votes 0/2").press("right").shows("votes 1/2").press("left").
 		shows("votes 0/2")
 	s.press("enter").shows("→ 4").hides("paused")
@@ -300,7 +298,7 @@ func TestPlayedRunEqualsREPL(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(testsize.PickExhaustive(7, 100)) {
 		r := rand.New(rand.NewPCG(seed, 1))
-		s, plain := newHarness(t, "", 80, 24).withoutScenes().ctrl(tea.KeyCtrlO),
+		s, plain := newHarness(t, "", 80, 24).withoutScenes().ctrl('o'),
 			newHarness(t, "", 80, 24).m.world.Sessions
 		var lines []string
 		// The REPL reads a typed line in this way.

@@ -6,7 +6,7 @@ import (
 	"time"
 	"unicode"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/repl/course/quiz"
 )
@@ -82,12 +82,12 @@ func (a *answerInput) questionMode() mode {
 
 // handleFirstKey notes a key that may start an answer, and usually lets it act as a shortcut too.
 // If the question has no choices, every letter and digit starts the answer.
-func (a *answerInput) handleFirstKey(msg tea.KeyMsg) (cmd tea.Cmd, handled bool) {
+func (a *answerInput) handleFirstKey(msg tea.KeyPressMsg) (cmd tea.Cmd, handled bool) {
 	m, q := a.m, a.m.questions.unanswered()
 	if q == nil || !isWordCharacter(msg) {
 		return nil, false
 	}
-	r := msg.Runes[0]
+	r := firstRune(msg)
 	if len(q.Choices) == 0 && (unicode.IsLetter(r) || unicode.IsDigit(r)) {
 		m.openCommand(string(r))
 		return nil, true
@@ -129,8 +129,8 @@ func (a *answerInput) typedAnswerMode() mode {
 	return mode{
 		name: "typed answer", onUnhandled: func() { a.started = nil },
 		bindings: []binding{{keys: "enter", when: isAbbreviation, cmd: enter}},
-		otherKey: func(msg tea.KeyMsg) (tea.Cmd, bool) {
-			if text := first + string(msg.Runes); isWordCharacter(msg) && isAnswer(text) {
+		otherKey: func(msg tea.KeyPressMsg) (tea.Cmd, bool) {
+			if text := first + msg.Text; isWordCharacter(msg) && isAnswer(text) {
 				return moveToPrompt(text), true
 			}
 			return nil, false
@@ -147,7 +147,9 @@ func (q *question) hasWordWithPrefix(prefix string) bool {
 }
 
 // isWordCharacter reports whether a key can be part of an answer's first word.
-func isWordCharacter(msg tea.KeyMsg) bool { return isText(msg) && !unicode.IsSpace(msg.Runes[0]) }
+func isWordCharacter(msg tea.KeyPressMsg) bool {
+	return isText(msg) && !unicode.IsSpace(firstRune(msg))
+}
 
 // enterAnswer records line as the answer, or says that it is unclear. It reports false if there is
 // no open question, or if line is empty or a statement.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/repl/lang"
 	"conclave/scripts"
@@ -17,7 +17,7 @@ import (
 // checkChoicesAreWhole checks that the screen has every word of the current question and its choices.
 func checkChoicesAreWhole(s *harness, what string) {
 	s.t.Helper()
-	screen := s.root().View()
+	screen := s.root().View().Content
 	compact := func(text string) string { return strings.Join(strings.Fields(strings.ReplaceAll(text, "┃", "")), "") }
 	q := s.m.questions.current
 	for _, text := range append([]string{q.Question}, q.Choices...) {

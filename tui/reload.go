@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/repl/lang"
 	"conclave/repl/session"

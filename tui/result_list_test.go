@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
@@ -66,7 +66,7 @@ func TestLookingAtResultsChangesNothing(t *testing.T) {
 		for key := range strings.FieldsSeq("space n b B g p u v P R K y D ! * > z E 1 tab : # + left right e1: space") {
 			s.press(key)
 		}
-		s.press("esc", "pgup", "pgup", "pgup", "pgdown").ctrl(tea.KeyCtrlO).ctrl(tea.KeyCtrlL).paste("PUT x 1\n")
+		s.press("esc", "pgup", "pgup", "pgup", "pgdown").ctrl('o').ctrl('l').paste("PUT x 1\n")
 		s.press("enter", "space", "esc", "e", "B", "esc", "/a1", "enter", "esc")
 		checkRule(t, "the screen", s.screen(), wantScreen)
 		checkRule(t, "the run", s.run(), wantRun)

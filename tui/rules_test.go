@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/repl/course/webpage"
 	"conclave/repl/diagram"
@@ -77,19 +77,19 @@ func runRule(t *testing.T, rule rulefile.Rule) {
 	}
 }
 
-var ruleKeys = map[string]tea.KeyType{
-	"ctrl+d": tea.KeyCtrlD,
-	"ctrl+j": tea.KeyCtrlJ,
-	"ctrl+o": tea.KeyCtrlO,
-	"ctrl+r": tea.KeyCtrlR,
-	"ctrl+s": tea.KeyCtrlS,
+var ruleKeys = map[string]rune{
+	"ctrl+d": 'd',
+	"ctrl+j": 'j',
+	"ctrl+o": 'o',
+	"ctrl+r": 'r',
+	"ctrl+s": 's',
 }
 
 func (s *harness) pressRuleKey(name string) {
 	if key, ok := ruleKeys[name]; ok {
 		s.ctrl(key)
 	} else if letter, ok := strings.CutPrefix(name, "alt+"); ok {
-		s.send(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(letter), Alt: true})
+		s.send(tea.KeyPressMsg{Code: rune(letter[0]), Mod: tea.ModAlt})
 	} else {
 		s.press(name)
 	}

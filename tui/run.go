@@ -8,7 +8,8 @@ import (
 	"runtime"
 	"sync"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
+	"github.com/charmbracelet/colorprofile"
 
 	"conclave/repl/course/quiz"
 	"conclave/repl/course/webpage"
@@ -16,7 +17,6 @@ import (
 	"conclave/repl/session/live"
 	"conclave/repl/terminal"
 	"conclave/tui/internal/drive"
-	_ "conclave/tui/internal/quiet" // must be initialised before Bubble Tea
 	"conclave/tui/internal/style"
 )
 
@@ -35,12 +35,12 @@ type World struct {
 	Profile style.Profile
 	Mouse   bool
 
-	In  io.Reader
+	In  io.Reader // nil if Terminal is set
 	Out *os.File
 	// Gate, if not nil, delivers the next key only when Next is called. Keys typed after the one
 	// that quits are thus left for the next reader of the terminal.
 	Gate interface{ Next() }
-	// Terminal, if not nil, supplies In and Gate, and is handed to the shell on Ctrl-Z.
+	// Terminal, if not nil, supplies the keys and Gate, and is handed to the shell on Ctrl-Z.
 	Terminal *terminal.Terminal
 	// Running, if not nil, is called with a function that restores the terminal, for use when the
 	// process is terminated. It is called with nil before Run returns.
@@ -49,8 +49,8 @@ type World struct {
 	// before Run returns.
 	Quit func(quit func())
 
-	// output wraps Out while Run runs.
-	output *sharedOutput
+	// program is set while Run runs.
+	program *program
 	// launch is nil unless `conclave dash` has opened the dashboard.
 	launch *launch
 	// startStep is the step of Script to start at, counted from 1. Step 0 is before the first.
@@ -88,50 +88,38 @@ type World struct {
 // Run shows the dashboard until the user quits. It returns the script's failure if the script is in
 // a failed state at that point.
 func Run(w *World) (*session.Failure, error) {
-	// The closures below use p only once it runs.
-	var p *tea.Program
+	m, root := newProgramModel(w)
+	m.ui.State.IsASCII = w.symbols == asciiSymbols
+	adapter := &terminalModel{inner: root, world: w, state: &m.ui.State}
+	recovering := &recoveringModel{inner: adapter, quit: func() { w.program.Quit() }}
+	p := tea.NewProgram(recovering,
+		tea.WithInput(w.In), tea.WithOutput(verbatimOutput{w.Out}), tea.WithWindowSize(terminal.Size(w.Out)),
+		// The frames have the terminal's colour depth already, which this profile leaves as it is.
+		tea.WithColorProfile(colorprofile.TrueColor),
+		tea.WithFPS(maxFrameRate),
+		// The caller handles signals, through w.Running and w.Quit.
+		tea.WithoutSignalHandler())
+	w.program = &program{Program: p}
 	if w.Terminal != nil {
 		keys, release := w.Terminal.Keys()
 		defer release()
-		w.In = quitAtEnd{keys: keys, quit: func() { p.Quit() }}
 		w.Gate = keys
-	}
-	// On Windows, Bubble Tea would garble input that is not ASCII.
-	if w.Terminal != nil && runtime.GOOS == "windows" {
-		w.In = &asciiKeys{keys: w.In, send: func(msg tea.Msg) { p.Send(msg) }}
-	}
-	w.output = &sharedOutput{File: w.Out}
-	m, root := newProgramModel(w)
-	m.ui.State.IsASCII = w.symbols == asciiSymbols
-	root = &terminalModel{
-		inner: root, state: &m.ui.State, query: func() { w.queryTerminal(p) },
-		isNative: w.Terminal != nil && webpage.Current == nil,
-	}
-	options := []tea.ProgramOption{
-		tea.WithInput(w.In), tea.WithOutput(w.output), tea.WithAltScreen(), tea.WithFPS(30),
-		tea.WithFilter(filterSize),
-	}
-	if w.Mouse {
-		options = append(options, tea.WithMouseCellMotion())
-	}
-	recovering := &recoveringModel{inner: root, quit: func() { p.Quit() }}
-	// The caller handles signals, through w.Running and w.Quit.
-	p = tea.NewProgram(recovering, append(options, tea.WithoutSignalHandler())...)
-	if w.Running != nil {
-		w.Running(func() { _ = p.ReleaseTerminal() })
-		defer w.Running(nil)
-	}
-	if w.Terminal != nil {
+		adapter.onFirstSize = func() { go forwardKeys(keys, p.Send) }
 		// Shows registers a callback for a resize, and for the process being continued after a
 		// stop.
 		unregister := w.Terminal.Shows(func(resized bool) {
 			if !resized {
 				p.Send(processContinuedMsg{})
 			} else if !hasResizeSignal {
-				p.Send(tea.WindowSize()())
+				columns, rows := terminal.Size(w.Out)
+				p.Send(tea.WindowSizeMsg{Width: columns, Height: rows})
 			}
 		})
 		defer unregister()
+	}
+	if w.Running != nil {
+		w.Running(w.program.closeScreen)
+		defer w.Running(nil)
 	}
 	if w.Quit != nil {
 		w.Quit(p.Quit)
@@ -157,15 +145,9 @@ func Run(w *World) (*session.Failure, error) {
 	return cmp.Or(m.driver.Failed(), report.FirstDifference), err
 }
 
-// filterSize gives the default size to Bubble Tea's renderer too. Without a width, the renderer does not
-// erase the rest of a line that has become shorter.
-func filterSize(_ tea.Model, msg tea.Msg) tea.Msg {
-	if size, isSize := msg.(tea.WindowSizeMsg); isSize {
-		size.Width, size.Height = withDefaultSize(size)
-		return size
-	}
-	return msg
-}
+// maxFrameRate is Bubble Tea's highest. A key's result often follows another frame, and so waits for up to
+// one period. The renderer does not tick while nothing changes.
+const maxFrameRate = 120
 
 // newProgramModel returns the model for w, and the tea.Model that runs it.
 func newProgramModel(w *World) (*model, tea.Model) {
@@ -208,58 +190,43 @@ const hasResizeSignal = runtime.GOOS != "windows" && runtime.GOOS != "js"
 // up again.
 type processContinuedMsg struct{}
 
-// screenOn enters the alternate screen, hides the cursor and enables bracketed paste. screenOff
-// reverses that and disables mouse reporting, which redraw enables again.
-const (
-	screenOff = "\x1b[?1002l\x1b[?1006l\x1b[?2004l\x1b[?25h\x1b[?1049l"
-	screenOn  = "\x1b[?1049h\x1b[?25l\x1b[?2004h"
-)
+// program is the running Bubble Tea program.
+type program struct {
+	*tea.Program
 
-// sharedOutput is the terminal, with a lock. Bubble Tea writes frames from a goroutine of its own,
-// so a frame can still be due when Update hands the terminal to the shell. Program.ReleaseTerminal
-// would stop that goroutine, but it cannot cancel our reader, and so it would wait and then lose a
-// key.
-type sharedOutput struct {
-	*os.File
+	// mu is held while the program gives up the terminal, or has lent it to the shell.
 	mu sync.Mutex
+	// isClosed means that the program has given up the terminal for good.
+	isClosed bool
 }
 
-func (o *sharedOutput) Write(b []byte) (int, error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.File.Write(b)
-}
-
-func (o *sharedOutput) WriteString(s string) (int, error) { return o.Write([]byte(s)) }
-
-// leaveScreen shows the shell's screen while run runs, and holds back all frames meanwhile.
-func (o *sharedOutput) leaveScreen(run func()) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	_, _ = o.File.WriteString(screenOff)
+// leaveScreen shows the shell's screen while run runs. It then sets the terminal up again, and redraws.
+func (p *program) leaveScreen(run func()) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.isClosed {
+		return
+	}
+	// These calls fail only if the terminal is gone, and the end of its input then quits the program.
+	_ = p.ReleaseTerminal()
 	run()
-	_, _ = o.File.WriteString(screenOn)
+	_ = p.RestoreTerminal()
 }
 
-// suspend restores the terminal and stops the process until the shell continues it.
-func (w *World) suspend() tea.Cmd {
-	if w.Terminal == nil {
-		return nil
+// closeScreen restores the terminal of a process that a signal is about to end.
+func (p *program) closeScreen() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.isClosed = true
+	_ = p.ReleaseTerminal()
+}
+
+// suspend restores the terminal and stops the process until the shell continues it. Bubble Tea's own
+// command would not restore the terminal's mode, which belongs to w.Terminal.
+func (w *World) suspend() {
+	if w.Terminal != nil {
+		w.program.leaveScreen(w.Terminal.Suspend)
 	}
-	w.output.leaveScreen(w.Terminal.Suspend)
-	return w.redraw()
 }
 
-// restoreScreen sets the terminal up again after a signal has stopped the process, and redraws.
-func (w *World) restoreScreen() tea.Cmd {
-	_, _ = w.output.WriteString(screenOn)
-	return w.redraw()
-}
-
-func (w *World) redraw() tea.Cmd {
-	cmds := []tea.Cmd{tea.ClearScreen, tea.WindowSize()}
-	if w.Mouse {
-		cmds = append(cmds, tea.EnableMouseCellMotion)
-	}
-	return tea.Batch(cmds...)
-}
+func redraw() tea.Cmd { return tea.Batch(tea.ClearScreen, tea.RequestWindowSize) }

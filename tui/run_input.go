@@ -1,58 +1,62 @@
 package tui
 
 import (
-	"bytes"
-	"io"
 	"strings"
-	"unicode/utf8"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
+	uv "github.com/charmbracelet/ultraviolet"
 	"github.com/charmbracelet/x/ansi"
 )
 
-// asciiKeys passes on ASCII keys, and sends other keys and all pastes to the program as messages.
-// On Windows, Bubble Tea decodes a reader's bytes with the system's code page, which garbles UTF-8.
-type asciiKeys struct {
-	// Each Read of keys returns one key, of at least one byte, or a part of a paste.
-	keys   io.Reader
-	send   func(tea.Msg)
-	unread bytes.Buffer // the rest of an ASCII key that Read has not returned yet
+// keySource is a terminal.Keys.
+type keySource interface {
+	Read() ([]byte, error)
+	Next()
 }
 
-func (a *asciiKeys) Read(p []byte) (int, error) {
-	for a.unread.Len() == 0 {
-		text, isPaste, err := a.readKey()
+// forwardKeys sends the terminal's input to the program. It quits the program when the input ends, or a process
+// that ignores SIGHUP would outlive its terminal.
+//
+// Bubble Tea itself is given no input, because the dashboard shares the keyboard with the plain prompt. With an
+// input, it would send queries whose replies may outlast it, and turn on the Kitty keyboard protocol and
+// modifyOtherKeys, in which the prompt cannot read the keys that were typed ahead.
+func forwardKeys(keys keySource, send func(tea.Msg)) {
+	for {
+		input, err := keys.Read()
 		if err != nil {
-			return 0, err
+			send(tea.Quit())
+			return
 		}
-		// Only a key's last character can be outside ASCII.
-		if !isPaste && text[len(text)-1] < utf8.RuneSelf {
-			a.unread.WriteString(text)
-			break
+		if msg := decodeInput(input); msg != nil {
+			// The model calls Next when it has handled the message.
+			send(msg)
+		} else {
+			keys.Next()
 		}
-		isAlt := false
-		if !isPaste {
-			// Alt sends ESC before the character.
-			text, isAlt = strings.CutPrefix(text, "\x1b")
-		}
-		a.send(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(text), Paste: isPaste, Alt: isAlt})
 	}
-	return a.unread.Read(p)
 }
 
-// readKey returns the next key, or the text of a whole paste.
-func (a *asciiKeys) readKey() (text string, isPaste bool, err error) {
-	var key strings.Builder
-	for buf := make([]byte, 4096); ; {
-		n, err := a.keys.Read(buf)
-		if err != nil {
-			return "", false, err
-		}
-		key.Write(buf[:n])
-		text, isPaste = strings.CutPrefix(key.String(), ansi.BracketedPasteStart)
-		inner, hasPasteEnded := strings.CutSuffix(text, ansi.BracketedPasteEnd)
-		if hasPasteEnded || !isPaste {
-			return inner, isPaste, nil
-		}
+// controlAliases has the keys that are the control characters of other keys. Some terminals tell them apart
+// unasked, and a program may have left a keyboard protocol on.
+var controlAliases = map[string]rune{"ctrl+m": tea.KeyEnter, "ctrl+i": tea.KeyTab, "ctrl+[": tea.KeyEscape}
+
+// decodeInput returns the message for one key, paste or mouse action, and nil for any other input.
+func decodeInput(input []byte) tea.Msg {
+	if text, isPaste := strings.CutPrefix(string(input), ansi.BracketedPasteStart); isPaste {
+		return tea.PasteMsg{Content: strings.TrimSuffix(text, ansi.BracketedPasteEnd)}
 	}
+	var decoder uv.EventDecoder
+	_, event := decoder.Decode(input)
+	switch event := event.(type) {
+	case uv.KeyPressEvent:
+		if code, isAlias := controlAliases[event.String()]; isAlias {
+			return tea.KeyPressMsg{Code: code}
+		}
+		return tea.KeyPressMsg(event)
+	case uv.MouseClickEvent:
+		return tea.MouseClickMsg(event)
+	case uv.MouseWheelEvent:
+		return tea.MouseWheelMsg(event)
+	}
+	return nil
 }

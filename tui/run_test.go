@@ -3,16 +3,14 @@ package tui
 import (
 	"bytes"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"reflect"
 	"strings"
 	"testing"
 
-	tea "github.com/charmbracelet/bubbletea"
-	"github.com/charmbracelet/x/exp/teatest"
+	tea "charm.land/bubbletea/v2"
+	"github.com/charmbracelet/x/exp/teatest/v2"
 
 	"conclave/repl"
 	"conclave/repl/session"
@@ -36,28 +34,6 @@ func TestLeavingRestoresOrFinishesTheRun(t *testing.T) {
 	s.m.leaveRun()
 	checkRule(t, "n2 is up after leaving the ending without its crash",
 		s.m.world.Sessions.Cluster().Reaches("n1", "n2"), false)
-}
-
-func TestScreenIsSetUpAgainAfterAStop(t *testing.T) {
-	for _, hasMouse := range []bool{false, true} {
-		s, out := newHarness(t, "", 80, 24), fileWith(t, "")
-		s.m.world.Mouse = hasMouse
-		s.m.world.output = &sharedOutput{File: out}
-		_, cmd := s.m.Update(processContinuedMsg{})
-		sent := map[tea.Msg]bool{}
-		for _, each := range cmd().(tea.BatchMsg) {
-			sent[each()] = true
-		}
-		written, _ := os.ReadFile(out.Name())
-		checkRule(t, "alternate screen, redraw, size and mouse",
-			[]bool{
-				string(written) == screenOn,
-				sent[tea.ClearScreen()],
-				sent[tea.WindowSize()()],
-				sent[tea.EnableMouseCellMotion()],
-			},
-			[]bool{true, true, true, hasMouse})
-	}
 }
 
 func TestDashboardStatementRefusesADumbTerminal(t *testing.T) {
@@ -120,37 +96,15 @@ func TestProgram(t *testing.T) {
 	}
 	shows("step 0 of")
 	for range 10 {
-		tm.Send(tea.KeyMsg{Type: tea.KeySpace, Runes: []rune{' '}})
+		tm.Send(keyOf("space"))
 	}
 	shows("T4 is in doubt on n1 and n2")
-	tm.Send(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("bbb")})
+	tm.Type("bbb")
 	shows("in progress")
-	tm.Send(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("B")})
+	tm.Type("B")
 	shows("press space")
-	tm.Send(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("q")})
+	tm.Type("q")
 	tm.WaitFinished(t, teatest.WithFinalTimeout(timeout))
-}
-
-func TestASCIIKeys(t *testing.T) {
-	long := strings.Repeat("ü", 5000)
-	var typed []io.Reader
-	for _, key := range []string{
-		"a", "é", "\x1b[A", "\x1b[200~" + long + "\x1b[201~", "\x1bñ", "q",
-	} {
-		typed = append(typed, strings.NewReader(key))
-	}
-	var sent []tea.Msg
-	passed, _ := io.ReadAll(&asciiKeys{
-		keys: io.MultiReader(typed...), send: func(msg tea.Msg) { sent = append(sent, msg) },
-	})
-	want := []tea.Msg{
-		tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("é")},
-		tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(long), Paste: true},
-		tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune("ñ"), Alt: true},
-	}
-	if string(passed) != "a\x1b[Aq" || !reflect.DeepEqual(sent, want) {
-		t.Errorf("passed %q, sent %.40v", passed, sent)
-	}
 }
 
 // countingGate counts the calls of Next.
@@ -158,17 +112,13 @@ type countingGate int
 
 func (g *countingGate) Next() { *g++ }
 
-// Focus, mouse, paste and unknown input must all release the next key, at any screen size.
+// Keys, the mouse and a paste must all release the next key, at any screen size.
 func TestGateOpensAfterAnyInput(t *testing.T) {
 	t.Parallel()
 	r := rand.New(rand.NewPCG(1, 2))
-	paste := burstOf("KILL n3\nGET q")
-	paste.Paste = true
 	sent := []tea.Msg{
-		tea.FocusMsg{},
-		tea.BlurMsg{},
-		paste,
-		burstOf("jj"),
+		tea.PasteMsg{Content: "KILL n3\nGET q"},
+		keyOf("j"),
 		keyOf("esc"),
 		keyOf("tab"),
 		keyOf("enter"),
@@ -177,17 +127,16 @@ func TestGateOpensAfterAnyInput(t *testing.T) {
 		keyOf("?"),
 		keyOf("e"),
 		keyOf("b"),
-		tea.MouseMsg{Button: tea.MouseButtonWheelUp},
-		tea.MouseMsg{Button: tea.MouseButtonWheelDown},
-		tea.MouseMsg{X: 500, Y: 500, Button: tea.MouseButtonLeft},
-		struct{ unknown string }{"CSI"},
+		tea.MouseWheelMsg{Button: tea.MouseWheelUp},
+		tea.MouseWheelMsg{Button: tea.MouseWheelDown},
+		tea.MouseClickMsg{X: 500, Y: 500, Button: tea.MouseLeft},
 	}
 	var g countingGate
 	s := newHarness(t, narratedScript, 80, 24)
 	s.m.world.Gate = &g
 	for range 1500 {
 		if r.IntN(4) == 0 {
-			sizes := []int{0, 1, 2, 60, 80, 300}
+			sizes := []int{1, 2, 3, 60, 80, 300}
 			s.send(tea.WindowSizeMsg{Width: sizes[r.IntN(6)], Height: sizes[r.IntN(6)]})
 			continue
 		}
@@ -206,6 +155,17 @@ func TestGateOpensAfterAnyInput(t *testing.T) {
 	if !s.quit {
 		t.Errorf("q did not quit:\n%s", s.screen())
 	}
+}
+
+// A message that is no input must not release a key, which could then follow the one that quits.
+func TestGateStaysClosedAfterOtherMessages(t *testing.T) {
+	var g countingGate
+	s := newHarness(t, "", 80, 24)
+	s.m.world.Gate = &g
+	for _, msg := range []tea.Msg{tea.EnvMsg{}, tea.ColorProfileMsg{}, tea.ClearScreen(), tea.RequestWindowSize()} {
+		s.send(msg)
+	}
+	checkRule(t, "the keys that were released", int(g), 0)
 }
 
 func panickingRead(string) ([]byte, error) { panic("a bug") }

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	tea "github.com/charmbracelet/bubbletea"
 )
 
 const (
@@ -94,11 +92,7 @@ func TestScheduleDrawsPrecedenceGraph(t *testing.T) {
 
 func TestPastedSchedulesAreEachClassified(t *testing.T) {
 	s := newHarness(t, "", 80, 24)
-	s.send(tea.KeyMsg{
-		Type:  tea.KeyRunes,
-		Paste: true,
-		Runes: []rune("S1: r1(A) w2(A)\rS2:\rT1\tT2\rR(A)\r\tW(A)\rW(A)"),
-	})
+	s.paste("S1: r1(A) w2(A)\rS2:\rT1\tT2\rR(A)\r\tW(A)\rW(A)")
 	s.press("enter").shows("S1      S2", "conflict-serializable  yes     no")
 }
 
@@ -112,9 +106,7 @@ func TestPasteShowsUnreadTextAndAssumedCommits(t *testing.T) {
 
 func TestPastedLocksAreJudged(t *testing.T) {
 	s := newHarness(t, "", 80, 24)
-	s.send(tea.KeyMsg{
-		Type: tea.KeyRunes, Paste: true, Runes: []rune("TA|TB\rS(A)|\rU(A)|\r|X(A)\rS(B)|\rC|\r"),
-	})
+	s.paste("TA|TB\rS(A)|\rU(A)|\r|X(A)\rS(B)|\rC|\r")
 	s.shows("SCHEDULE S1(A)", "TA is T1").hides("legal")
 	s.press("enter").shows("not two-phase", "S1(B) comes after U1(A)", "T2 has no c or a").
 		hides("2pl: yes")
@@ -126,9 +118,7 @@ func TestErrorsOfSchedulesShowTheirReason(t *testing.T) {
 	s := newHarness(t, "", 80, 24).enter("SCHEDULE "+strings.Repeat("r1(A) ", 40)+"oops").
 		shows(`"oops"`, "remove it")
 	s.press("SCHEDULE ").
-		send(tea.KeyMsg{
-			Type: tea.KeyRunes, Paste: true, Runes: []rune("T1: R(A) W(A)\rT2: R(A) W(A)"),
-		})
+		paste("T1: R(A) W(A)\rT2: R(A) W(A)")
 	s.press("enter").shows("not how their steps interleave").hides("expected steps")
 }
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/repl"
 	"conclave/repl/lang"
@@ -226,9 +226,9 @@ func (s *servedModel) permit(stmts []lang.Statement) (err error) {
 }
 
 // View renders the latest scene. It does not hold the lock, so it must not use the driver.
-func (s *servedModel) View() string {
+func (s *servedModel) View() tea.View {
 	if s.dash.w == 0 || s.dash.h == 0 {
-		return ""
+		return tea.View{}
 	}
 	shown := s.dash.displayedScene()
 	shown.Isolation = "per-connection"
@@ -265,7 +265,7 @@ func (s *servedModel) View() string {
 	if s.hasBegun { // the prompt learns only of its own statements
 		s.dash.ui.State.Prompt.HidesExample = true
 	}
-	return screen.Screen(shown, &s.dash.ui, s.dash.w, s.dash.h, s.dash.styles)
+	return tea.NewView(screen.Screen(shown, &s.dash.ui, s.dash.w, s.dash.h, s.dash.styles))
 }
 
 // connectionRows keeps the sessions that belong to connections, and gives each its connection's

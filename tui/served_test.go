@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
-
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/repl/session/live"
@@ -159,7 +157,7 @@ func TestKeysOfAServer(t *testing.T) {
 		checkRule(t, "is refused: "+string(key), f.m.notice != "", i < 3)
 		checkRule(t, "is paused after "+string(key), !f.sess.Cluster().Auto(), key == 'p')
 	}
-	f.ctrl(tea.KeyCtrlO).hides("time runs").press("K").shows("y kill n1").
+	f.ctrl('o').hides("time runs").press("K").shows("y kill n1").
 		press("esc", "?", "space").hides("symbols")
 	f.press("space", ":BACK; KILL n2", "enter").shows("BACK is refused").hides("DOWN")
 	f.serve("BREAK votes.in; ann: MSET bob 3 zoe 3").shows("space resume").

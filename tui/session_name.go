@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/repl/lang"
 )
@@ -35,7 +35,7 @@ type sessionNameDetector struct {
 func (d *sessionNameDetector) reset() { *d = sessionNameDetector{m: d.m} }
 
 // handleKey records a key, and takes it if it is the space after a prefix.
-func (d *sessionNameDetector) handleKey(msg tea.KeyMsg) (cmd tea.Cmd, handled bool) {
+func (d *sessionNameDetector) handleKey(msg tea.KeyPressMsg) (cmd tea.Cmd, handled bool) {
 	m, key := d.m, msg.String()
 	isInBurst := m.now().Sub(d.lastKeyAt) <= maxBurstGap
 	endsWithQOrF := strings.HasSuffix(d.name, "q") || strings.HasSuffix(d.name, "f")
@@ -48,16 +48,16 @@ func (d *sessionNameDetector) handleKey(msg tea.KeyMsg) (cmd tea.Cmd, handled bo
 	switch {
 	case m.isStopping():
 		d.reset()
-	case d.hasColon && key == " ":
+	case d.hasColon && key == "space":
 		d.hasPaused = d.hasPaused || !isInBurst
 		return d.finish()
 	case isInName && key == ":":
 		d.hasColon = true
 		d.hasPaused = !isInBurst
-	case isInName && isInBurst && isCharacter && lang.ValidName(d.name+key):
-		d.name += key
-	case isCharacter && lang.ValidName(key) && acceptsShortcuts:
-		*d = sessionNameDetector{m: m, name: key, before: newUndoPoint(m)}
+	case isInName && isInBurst && isCharacter && lang.ValidName(d.name+msg.Text):
+		d.name += msg.Text
+	case isCharacter && lang.ValidName(msg.Text) && acceptsShortcuts:
+		*d = sessionNameDetector{m: m, name: msg.Text, before: newUndoPoint(m)}
 	default:
 		d.reset()
 	}

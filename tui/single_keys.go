@@ -5,7 +5,7 @@ import (
 	"slices"
 	"unicode"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/tui/internal/drive"
 	"conclave/tui/internal/scene"
@@ -353,12 +353,12 @@ func (k *singleKeys) screenMode() mode {
 
 // handleUnboundKey takes a key that no mode has a binding for. A character outside ASCII usually comes
 // from another keyboard layout or from an input method, with which no letter would be a shortcut.
-func (m *model) handleUnboundKey(msg tea.KeyMsg) (cmd tea.Cmd, handled bool) {
-	if !isText(msg) || msg.Runes[0] <= unicode.MaxASCII {
+func (m *model) handleUnboundKey(msg tea.KeyPressMsg) (cmd tea.Cmd, handled bool) {
+	if !isText(msg) || firstRune(msg) <= unicode.MaxASCII {
 		return nil, true
 	}
 	q := m.questions.unanswered()
-	if startsAnswer := q != nil && q.hasWordWithPrefix(string(msg.Runes)); !startsAnswer {
+	if startsAnswer := q != nil && q.hasWordWithPrefix(msg.Text); !startsAnswer {
 		m.notice = "the single keys need Latin letters: switch your layout or input method"
 	}
 	return nil, true

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/repl/lang"
 	"conclave/tui/internal/drive"
@@ -66,10 +66,10 @@ func (d *statementDetector) startWordAtLastLetter() {
 func (d *statementDetector) mode(shortcuts modeStack) mode {
 	return mode{
 		name: "statement detector", paste: d.m.prompt.handlePaste,
-		otherKey: func(msg tea.KeyMsg) (tea.Cmd, bool) {
-			if !isText(msg) || !isLetter(msg.Runes[0]) {
+		otherKey: func(msg tea.KeyPressMsg) (tea.Cmd, bool) {
+			if !isText(msg) || !isLetter(firstRune(msg)) {
 				d.reset()
-			} else if word := d.addLetter(msg.Runes[0], shortcuts.hasKey(msg)); word != nil {
+			} else if word := d.addLetter(firstRune(msg), shortcuts.hasKey(msg)); word != nil {
 				return d.moveToPrompt(word), true
 			}
 			return nil, false

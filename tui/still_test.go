@@ -152,10 +152,3 @@ func TestVotesTakeTheBlankRowsOfAPlayingCommit(t *testing.T) {
 		s.drawsRows("YES", "commit point")
 	}
 }
-
-func TestTerminalWithoutASizeIs80x24(t *testing.T) {
-	t.Parallel()
-	if got, want := newHarness(t, "", 0, 0).screen(), newHarness(t, "", 80, 24).screen(); got != want {
-		t.Errorf("got\n%s\nwant\n%s", got, want)
-	}
-}

@@ -13,8 +13,8 @@ import (
 func TestDashboardMeasuresASymbol(t *testing.T) {
 	t.Parallel()
 	s := startOnPty(t, nil).TypedAt("kv> ", "DASHBOARD").Expect("·" + ansi.RequestCursorPositionReport)
-	s.Expect("▷ interactive").Typed("\x1b[1;3R").Expect(") interactive").Typed("q")
-	s.TypedAt("kv> ", "DASHBOARD").Expect(") interactive").Typed("q").TypedAt("kv> ", "QUIT").Ends(0)
+	s.Expect("▷ interactive").Typed("\x1b[1;3R").Shows(") interactive").Typed("q")
+	s.TypedAt("kv> ", "DASHBOARD").Shows(") interactive").Typed("q").TypedAt("kv> ", "QUIT").Ends(0)
 	if n := bytes.Count(s.Wrote(), []byte(ansi.RequestCursorPositionReport)); n != 1 {
 		t.Errorf("the terminal is asked %d times", n)
 	}

@@ -12,7 +12,7 @@ import (
 
 func newASCIIHarness(t *testing.T, script string, w, h int) *harness {
 	s := newHarness(t, script, w, h)
-	s.outer = &terminalModel{inner: s.m, state: &s.m.ui.State}
+	s.outer = &terminalModel{inner: s.m, world: s.m.world, width: s.m.w, state: &s.m.ui.State}
 	s.send(wideSymbolsMsg{})
 	return s
 }

@@ -4,15 +4,13 @@ package tui
 
 import (
 	"bytes"
-	"io"
 	"os"
 	"os/exec"
-	"path/filepath"
-	"runtime"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
+
+	"github.com/charmbracelet/x/ansi"
 
 	"conclave/repl/repltest"
 )
@@ -30,15 +28,19 @@ func startOnPty(t *testing.T, change func(*exec.Cmd), args ...string) *repltest.
 func TestDashOnTerminal(t *testing.T) {
 	s := startOnPty(t, nil, "dash", "transfer")
 	s.Expect(repltest.AltOn).Expect("step 0 of").Typed(" ")
-	s.Typed("n").Expect("bob").Typed(":GET bob\r").Expect("10").Typed("q").Ends(0)
+	s.Typed("n").Shows("bob").Typed(":GET bob\r").Shows("10").Typed("q").Ends(0)
 }
 
-func TestTerminalWithoutASizeErasesStaleText(t *testing.T) {
+func TestTerminalWithoutASizeIs80x24(t *testing.T) {
 	t.Parallel()
-	const eraseRestOfLine = "\x1b[K"
 	s := repltest.NewScreen(t, []string{"CONCLAVE_HISTORY="}, []string{"dash"})
 	s.Resize(0, 0)
-	s.Start().Expect("interactive").Expect(eraseRestOfLine).Typed("\x04").Ends(0)
+	s.Start().Shows("interactive").Typed("GET a long line").Shows("kv> GET a long line▏")
+	s.Typed("\x15").Shows("kv> ▏")
+	if lastRow := strings.Split(s.Text(), "\n")[23]; lastRow != " kv> ▏" {
+		t.Errorf("the last row is %q", lastRow)
+	}
+	s.Typed("\x04").Ends(0)
 }
 
 func TestFlagsReachTheDashboardAndAFailureTheExitCode(t *testing.T) {
@@ -46,7 +48,7 @@ func TestFlagsReachTheDashboardAndAFailureTheExitCode(t *testing.T) {
 	const mouseOn = "\x1b[?1002h"
 	script := fileWith(t, "PAUSE\nGET a => 1\n").Name()
 	s := startOnPty(t, nil, "dash", "--mouse", "--play", "--step", "1", "--theme", "plain", script)
-	s.Expect(mouseOn).Expect("step 1 of 2").Typed(" ").Expect("the script failed")
+	s.Expect(mouseOn).Shows("step 1 of 2").Typed(" ").Shows("the script failed")
 	s.Typed("q").Expect(repltest.AltOff).Expect("file:2: EXPECTATION").Ends(1)
 }
 
@@ -83,12 +85,11 @@ func TestPipedScriptTakesKeysFromTerminal(t *testing.T) {
 			c.SysProcAttr.Ctty = 1
 		}, "dash")
 	}
-	pipe("PUT bob 1\n").Expect("step 0 of 1").Typed(" ").Expect("committed @2").Typed("q").Ends(0)
+	pipe("PUT bob 1\n").Expect("step 0 of 1").Typed(" ").Shows("committed @2").Typed("q").Ends(0)
 	pipe("").Expect("interactive").Typed("\x04").Ends(0)
 	pipe("PUT bob\n").Expect("stdin:1:").Ends(exitUsage)
 }
 
-// Without package quiet, Bubble Tea would query the background colour before main runs.
 func TestNoTerminalQueries(t *testing.T) {
 	s := startOnPty(t, nil, "--version").Ends(0)
 	if bytes.ContainsRune(s.Wrote(), '\x1b') {
@@ -97,7 +98,7 @@ func TestNoTerminalQueries(t *testing.T) {
 	s = startOnPty(t, nil, "dash").Expect("interactive").Typed("\x04").Ends(0)
 	// The dashboard's own query, for the width of a symbol, comes once.
 	others := bytes.Replace(s.Wrote(), []byte("·\x1b[6n"), nil, 1)
-	for _, query := range []string{"\x1b]1", "\x1b[6n", "\x1b[c", "\x1b[>"} {
+	for _, query := range []string{"\x1b]1", "\x1b[6n", "\x1b[c", "\x1b[>", "\x1b[?u", "$p"} {
 		if bytes.Contains(others, []byte(query)) {
 			t.Errorf("the output contains the query %q", query)
 		}
@@ -133,8 +134,8 @@ func TestDashboardAndBackTenTimes(t *testing.T) {
 func TestDashboardSharesStateWithPrompt(t *testing.T) {
 	s := startOnPty(t, nil)
 	s.Expect("kv> ").Typed("DASHBOARD\r").Expect("interactive")
-	s.Typed(":alice: PUT bob 7\r").Expect("committed @2")
-	s.Typed("3KK").Expect("n3 is down").Typed("q").Expect("kv(2/3)> ").Typed("GET bob\r").
+	s.Typed(":alice: PUT bob 7\r").Shows("committed @2")
+	s.Typed("3KK").Shows("n3 is down").Typed("q").Expect("kv(2/3)> ").Typed("GET bob\r").
 		Expect("7")
 	s.Typed("DASHBOARD\r").Expect("interactive").Typed(":QUIT\r").Ends(0)
 }
@@ -151,16 +152,16 @@ func TestDashboardSurvivesNonKeyInput(t *testing.T) {
 	// This text appears only once on the screen.
 	const notice = "in one phase"
 	exercise := func() {
-		s.Typed(nonKeyInput).Typed("\x1b[O").Typed("\x1b[I").Typed("PUT bob 7\r").Expect(notice)
+		s.Typed(nonKeyInput).Typed("\x1b[O").Typed("\x1b[I").Typed("PUT bob 7\r").Shows(notice)
 		s.Resize(1, 1)
 		s.Typed("\x1b[I")
 		s.Resize(80, 24)
 		// Wait for the redraw, because a screen that is too small ignores keys.
-		s.Expect(notice)
-		s.Typed(":SAY here\r").Expect("here").Typed("\x1b[200~GET bob\x1b[201~\x1b[O\r").Expect("7")
+		s.Shows(notice)
+		s.Typed(":SAY here\r").Shows("here").Typed("\x1b[200~GET bob\x1b[201~\x1b[O\r").Shows(" 7\n")
 	}
 	exercise()
-	s.Typed("\x04").Expect("without saving?").Typed("y").Ends(0)
+	s.Typed("\x04").Shows("without saving?").Typed("y").Ends(0)
 	s = startOnPty(t, nil).Expect("kv> ").Typed("DASHBOARD\r").Expect("interactive")
 	exercise()
 	s.Typed("\x04GET bob\r").Expect("kv> ").Expect("7").Typed("\x04").Ends(0)
@@ -188,24 +189,22 @@ func TestSuspendAndResume(t *testing.T) {
 		Ends(0)
 }
 
-func TestNoFrameIsWrittenOnShellsScreen(t *testing.T) {
-	f, err := os.Create(filepath.Join(t.TempDir(), "screen"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	out := &sharedOutput{File: f}
-	var renderer sync.WaitGroup
-	out.leaveScreen(func() {
-		renderer.Go(func() { _, _ = io.WriteString(out, "frame") })
-		for range 1000 {
-			runtime.Gosched()
-			_, _ = f.Stat()
-		}
-	})
-	renderer.Wait()
-	if got, _ := os.ReadFile(f.Name()); string(got) != screenOff+screenOn+"frame" {
-		t.Errorf("the terminal got %q", got)
+// After a stop that the program could not see coming, the shell may have drawn on the screen and changed its modes.
+func TestScreenIsSetUpAgainAfterAStop(t *testing.T) {
+	t.Parallel()
+	s := startOnPty(t, nil, "dash", "--mouse").Shows("interactive").Signal(syscall.SIGCONT)
+	s.Expect(repltest.AltOn).Expect(ansi.SetModeBracketedPaste).Expect(ansi.SetModeMouseButtonEvent)
+	s.Expect("interactive").Typed("\x04").Ends(0)
+}
+
+// The terminal answers at once, after the dashboard has closed, or never.
+func TestKeysAfterQuittingReachThePrompt(t *testing.T) {
+	t.Parallel()
+	const replies = "\x1b[1;2R" + whiteReply
+	for _, keys := range []string{replies + "qPUT a 1\r", "qPUT " + replies + "a 1\r", "qPUT a 1\r"} {
+		s := startOnPty(t, withColour).TypedAt("kv> ", "DASHBOARD").Expect(backgroundRequest).Typed(keys)
+		s.Expect(repltest.AltOff).Shows("committed @2").Shows("kv> PUT a 1\n")
+		s.Signal(syscall.SIGTERM).Ends(128 + int(syscall.SIGTERM))
 	}
 }
 

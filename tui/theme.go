@@ -5,8 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	tea "github.com/charmbracelet/bubbletea"
-
 	"conclave/repl"
 	"conclave/repl/course/webpage"
 	"conclave/tui/internal/style"
@@ -48,15 +46,15 @@ type backgroundMsg struct{ isLight bool }
 
 // queryTerminal asks the terminal for the width of a symbol, and for its background, as far as the
 // screen depends on them. A web page is not asked for its background, because it keeps COLORFGBG up to date.
-func (w *World) queryTerminal(p *tea.Program) {
+func (w *World) queryTerminal() {
 	if w.Terminal == nil {
 		return
 	}
 	if w.symbols == measuredSymbols {
-		w.Terminal.QuerySymbolWidth(func() { p.Send(wideSymbolsMsg{}) })
+		w.Terminal.QuerySymbolWidth(func() { w.program.Send(wideSymbolsMsg{}) })
 	}
 	if w.followsBackground && w.Profile != style.NoColour && webpage.Current == nil {
-		w.Terminal.QueryBackground(func(isLight bool) { p.Send(backgroundMsg{isLight}) })
+		w.Terminal.QueryBackground(func(isLight bool) { w.program.Send(backgroundMsg{isLight}) })
 	}
 }
 

@@ -57,18 +57,37 @@ func TestDashboardWithoutColourKeepsAttributes(t *testing.T) {
 		want string
 	}{
 		// The pty has NO_COLOR.
-		{nil, []string{"dash"}, "1 1;7 2"},
-		{withColour, []string{"dash", "--theme", "plain"}, "1 1;7 2"},
+		{nil, []string{"dash"}, "1 2 7"},
+		{withColour, []string{"dash", "--theme", "plain"}, "1 2 7"},
 		{withColour, []string{"dash", "--color", "never"}, ""},
 	} {
 		s := startOnPty(t, test.env, test.args...).Expect("interactive")
-		s.Typed("PUT a 1\r").Expect("committed @2").Signal(syscall.SIGTERM).Ends(128 + int(syscall.SIGTERM))
+		s.Typed("PUT a 1\r").Shows("committed @2").Signal(syscall.SIGTERM).Ends(128 + int(syscall.SIGTERM))
 		used := map[string]bool{}
 		for _, m := range attribute.FindAllSubmatch(s.Wrote(), -1) {
-			used[string(m[1])] = true
+			for parameter := range strings.SplitSeq(string(m[1]), ";") {
+				used[parameter] = true
+			}
 		}
+		// These end the attributes.
+		delete(used, "22")
+		delete(used, "27")
 		got := strings.Join(slices.Sorted(maps.Keys(used)), " ")
 		checkRule(t, strings.Join(test.args, " "), got, test.want)
+	}
+}
+
+// Bubble Tea must neither convert the theme's colours nor add its own.
+func TestDashboardWritesTheColoursOfItsDepth(t *testing.T) {
+	t.Parallel()
+	for variable, want := range map[string]string{
+		"TERM=xterm": "", "TERM=xterm-256color": "38;5;", "COLORTERM=truecolor": "38;2;",
+	} {
+		s := startOnPty(t, func(c *exec.Cmd) { c.Env = append(c.Env, "NO_COLOR=", variable) }, "dash", "--theme", "dark")
+		s.Shows("interactive").Typed("\x04").Ends(0)
+		for _, form := range []string{"38;5;", "38;2;"} {
+			checkRule(t, variable+" has "+form, bytes.Contains(s.Wrote(), []byte(form)), form == want)
+		}
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"time"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
@@ -112,7 +112,7 @@ func newWatchModel(m *model, files *fileWatcher) *watchModel {
 
 func (w *watchModel) Init() tea.Cmd { return tea.Batch(w.dash.Init(), w.files.awaitSave) }
 
-func (w *watchModel) View() string { return w.dash.View() }
+func (w *watchModel) View() tea.View { return w.dash.View() }
 
 func (w *watchModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	m := w.dash
@@ -125,9 +125,9 @@ func (w *watchModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		w.news = ""
 		w.files.reloader.pending = msg.version
 		cmd = w.files.awaitSave
-	case tea.KeyMsg:
+	case tea.KeyPressMsg, tea.PasteMsg:
 		// A user who is typing may not have looked up.
-		if !m.isEditing() || msg.Type == tea.KeyEnter {
+		if key, _ := msg.(tea.KeyPressMsg); !m.isEditing() || key.Code == tea.KeyEnter {
 			w.news = ""
 		}
 		_, cmd = m.Update(msg)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/repl/course/webpage"
 	"conclave/repl/result"
@@ -94,8 +94,8 @@ func (p *pageModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		return p, nil
 	}
 	var cmd tea.Cmd
-	if key, isKey := msg.(tea.KeyMsg); isKey && p.welcome != nil {
-		p.welcome.observeKey(key)
+	if p.welcome != nil {
+		p.welcome.observeInput(msg)
 	}
 	if action, isAction := msg.(webpage.Action); isAction {
 		cmd = tea.Batch(p.dash.finishAnimation(), p.handleAction(action))
@@ -103,7 +103,7 @@ func (p *pageModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		_, cmd = p.dash.Update(msg)
 	}
 	// The overlay of a refused paste may replace one with the same text.
-	if key, isKey := msg.(tea.KeyMsg); isKey && key.Paste && p.dash.overlays.isOpen() {
+	if _, isPaste := msg.(tea.PasteMsg); isPaste && p.dash.overlays.isOpen() {
 		p.revision++
 	}
 	if p.welcome != nil {
@@ -170,7 +170,8 @@ func (p *pageModel) handleAction(action webpage.Action) tea.Cmd {
 	if p.dash.prompt.isEmpty() {
 		p.dash.closeCommand()
 	}
-	key := tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune{actionKeys[action.Name]}}
+	character := actionKeys[action.Name]
+	key := tea.KeyPressMsg{Code: character, Text: string(character)}
 	// The key bypasses the modes that could take it for text.
 	return p.dash.singleKeys.shortcutModes().handleKey(key)
 }
@@ -222,14 +223,14 @@ func lastResultOf(results []*result.Result) *result.Result {
 }
 
 // View sends the panel its content, and renders the rest.
-func (p *pageModel) View() string {
+func (p *pageModel) View() tea.View {
 	// The welcome draws nothing before its transfer has begun, or an empty cluster would flash up.
 	isTransferStarting := p.welcome != nil && p.welcome.txnAccount() == nil && p.dash.jobs.isBusy
 	if p.dash.w == 0 || p.dash.h == 0 || isTransferStarting {
-		return ""
+		return tea.View{}
 	}
 	if p.isSeeking {
-		return fmt.Sprintf("Running the script up to step %d…", p.dash.world.startStep)
+		return tea.NewView(fmt.Sprintf("Running the script up to step %d…", p.dash.world.startStep))
 	}
 	p.dash.ui.State.HidesCaption = p.showsScript()
 	s := p.dash.displayedScene()
@@ -243,5 +244,5 @@ func (p *pageModel) View() string {
 			{Key: "type", Words: "a statement"},
 		}
 	}
-	return screen.Screen(s, &p.dash.ui, p.dash.w, p.dash.h, p.dash.styles)
+	return tea.NewView(screen.Screen(s, &p.dash.ui, p.dash.w, p.dash.h, p.dash.styles))
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"unicode"
 
-	tea "github.com/charmbracelet/bubbletea"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/explain/txntrace"
 	"conclave/explain/why"
@@ -65,16 +65,18 @@ func (w *welcome) start() tea.Cmd {
 	return w.play(webpage.WelcomeTransfer)
 }
 
-// observeKey sees each key before the dashboard handles it. A letter or a paste opens the prompt. A
+// observeInput sees each message before the dashboard handles it. A letter or a paste opens the prompt. A
 // visitor who enters or pastes a line has taken over, so the transfer then no longer pauses for a
 // choice.
-func (w *welcome) observeKey(key tea.KeyMsg) {
-	isLetter := len(key.Runes) > 0 && unicode.IsLetter(key.Runes[0])
-	if (isLetter || key.Paste) && !w.m.isEditing() {
+func (w *welcome) observeInput(msg tea.Msg) {
+	key, _ := msg.(tea.KeyPressMsg)
+	_, isPaste := msg.(tea.PasteMsg)
+	isLetter := unicode.IsLetter(firstRune(key))
+	if (isLetter || isPaste) && !w.m.isEditing() {
 		w.m.prompt.open("")
 	}
 	entersLine := key.String() == "enter" && !w.m.prompt.isEmpty()
-	if entersLine || key.Paste {
+	if entersLine || isPaste {
 		w.endOpening()
 	}
 }

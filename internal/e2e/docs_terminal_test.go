@@ -22,7 +22,7 @@ func TestReadmeOnTerminal(t *testing.T) {
 	}
 	start("go run .").TypedAt("kv> ", "LESSON 1").Expect("Three machines").Typed("\x03").
 		TypedAt("kv> ", "QUIT").Ends(0)
-	start("go run . dash").Expect("enter plays it").Typed("\t\r ").Expect("resume").Typed("KILL n1\r").
-		Expect("T1 is in doubt").Typed("\x04").Expect("without saving?").Typed("y").Ends(0)
-	start("go run . dash in-doubt").Expect("step 0 of").Typed(" ").Expect("coordinator").Typed("q").Ends(0)
+	start("go run . dash").Shows("enter plays it").Typed("\t\r ").Shows("resume").Typed("KILL n1\r").
+		Shows("T1 is in doubt").Typed("\x04").Shows("without saving?").Typed("y").Ends(0)
+	start("go run . dash in-doubt").Shows("step 0 of").Typed(" ").Shows("coordinator").Typed("q").Ends(0)
 }

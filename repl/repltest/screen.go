@@ -4,13 +4,17 @@ package repltest
 
 import (
 	"bytes"
+	"io"
 	"os"
 	"os/exec"
 	"os/signal"
+	"regexp"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	"charm.land/cvt"
 	"github.com/charmbracelet/x/term"
 	"github.com/creack/pty"
 )
@@ -28,8 +32,10 @@ type Screen struct {
 	original term.State
 
 	chunks   chan []byte
-	output   []byte // everything that the program has written
-	seen     int    // offset in output after the last match of Expect
+	output   []byte        // everything that the program has written
+	seen     int           // offset in output after the last match of Expect
+	emulator *cvt.Emulator // has been given output[:emulated]
+	emulated int
 	exited   chan struct{}
 	testDone chan struct{} // closed when the test ends
 }
@@ -44,8 +50,12 @@ func NewScreen(t testing.TB, env, args []string) *Screen {
 	}
 	s := &Screen{t: t, pty: p, tty: tty, chunks: make(chan []byte, 64),
 		exited: make(chan struct{}), testDone: make(chan struct{})}
+	s.emulator = cvt.NewEmulator(80, 24)
+	// The emulator's replies are dropped, so a test types those that it needs.
+	go io.Copy(io.Discard, s.emulator)
 	t.Cleanup(func() {
 		close(s.testDone)
+		_ = s.emulator.InputPipe().(io.Closer).Close()
 		_ = tty.Close()
 		_ = p.Close()
 	})
@@ -63,6 +73,9 @@ func (s *Screen) Resize(columns, rows uint16) {
 	s.t.Helper()
 	if err := pty.Setsize(s.pty, &pty.Winsize{Rows: rows, Cols: columns}); err != nil {
 		s.t.Fatal(err)
+	}
+	if columns > 0 {
+		s.emulator.Resize(int(columns), int(rows))
 	}
 }
 
@@ -149,6 +162,30 @@ func (s *Screen) Expect(text string) *Screen {
 	}
 }
 
+// Shows waits until a terminal would show text. Expect cannot find all text of the dashboard, which writes only
+// the cells that change. A later Expect looks at the output that follows.
+func (s *Screen) Shows(text string) *Screen {
+	s.t.Helper()
+	timeout := time.After(Patience)
+	for !strings.Contains(s.Text(), text) {
+		select {
+		case b := <-s.chunks:
+			s.output = append(s.output, b...)
+		case <-timeout:
+			s.t.Fatalf("timed out waiting for %q; screen:\n%s", text, s.Text())
+		}
+	}
+	s.seen = len(s.output)
+	return s
+}
+
+// Text returns what a terminal shows after the output that has been collected so far.
+func (s *Screen) Text() string {
+	_, _ = s.emulator.Write(s.output[s.emulated:])
+	s.emulated = len(s.output)
+	return s.emulator.String()
+}
+
 // Signal sends the program a signal.
 func (s *Screen) Signal(sig syscall.Signal) *Screen {
 	s.t.Helper()
@@ -163,6 +200,9 @@ const (
 	AltOn, AltOff       = "\x1b[?1049h", "\x1b[?1049l"
 	cursorOn, cursorOff = "\x1b[?25h", "\x1b[?25l"
 )
+
+// keyboardProtocolOn matches the requests for the Kitty keyboard protocol and for xterm's modifyOtherKeys.
+var keyboardProtocolOn = regexp.MustCompile(`\x1b\[([>=][0-9;]+u|>4;[12]m)`)
 
 // endMarker is written to the terminal after the program exits, to mark the end of its output.
 const endMarker = "<end of the output>"
@@ -213,5 +253,8 @@ func (s *Screen) checkRestored() {
 	}
 	if last(cursorOn) < last(cursorOff) {
 		s.t.Error("the cursor is hidden")
+	}
+	if keyboardProtocolOn.Match(s.output) {
+		s.t.Error("a keyboard protocol was turned on, in which the prompt cannot read keys")
 	}
 }

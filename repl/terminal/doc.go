@@ -26,7 +26,8 @@
 // sequence by its syntax, so an unknown one is dropped whole. A bracketed paste is always text,
 // whatever bytes it contains.
 //
-// The only query is the dashboard's, for the background colour (background.go).
+// The only queries are the dashboard's, for the background colour (background.go) and for the width of a
+// symbol (symbol_width.go).
 //
 // # Line editing
 //

@@ -17,7 +17,6 @@ import (
 // the program is left for the prompt.
 type Keys struct {
 	keyboard *keyboard
-	rest     []byte // unread bytes of the current key
 
 	ready, closed bool // guarded by keyboard.mu
 }
@@ -40,19 +39,11 @@ func (t *Terminal) Keys() (keys *Keys, release func()) {
 	}
 }
 
-// Read reads the bytes of one key or one paste, which may take several calls.
-func (k *Keys) Read(p []byte) (int, error) {
-	if len(k.rest) == 0 {
-		b, err := k.keyboard.readRawKey(k.isReady)
-		if err != nil {
-			return 0, err
-		}
-		k.rest = b
-		k.keyboard.update(func() { k.ready = false }) // until Next is called
-	}
-	n := copy(p, k.rest)
-	k.rest = k.rest[n:]
-	return n, nil
+// Read returns the bytes of one key, or of one bracketed paste with its brackets.
+func (k *Keys) Read() ([]byte, error) {
+	key, err := k.keyboard.readRawKey(k.isReady)
+	k.keyboard.update(func() { k.ready = false }) // until Next is called
+	return key, err
 }
 
 // isReady reports whether the next key may be read. It returns io.EOF after release.
@@ -98,8 +89,8 @@ func asPaste(text []byte) []byte {
 	return slices.Concat([]byte(pasteBegin), escapeUndecodable(text), []byte(pasteEnd))
 }
 
-// escapeUndecodable replaces invalid UTF-8 with escapes, as the prompt does. Bubble Tea would drop
-// such bytes, and U+FFFD too.
+// escapeUndecodable replaces invalid UTF-8 with escapes, as the prompt does. The dashboard's text
+// field would drop such bytes, and U+FFFD too.
 func escapeUndecodable(text []byte) (escaped []byte) {
 	for len(text) > 0 {
 		r, size := utf8.DecodeRune(text)

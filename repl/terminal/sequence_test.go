@@ -30,7 +30,7 @@ func promptInput(k *keyboard) (input string) {
 	return input
 }
 
-// dashboardInput returns all that Bubble Tea receives.
+// dashboardInput returns all that the dashboard receives.
 func dashboardInput(k *keyboard) (input string) {
 	for key, err := k.readRawKey(alwaysReady); err == nil; key, err = k.readRawKey(alwaysReady) {
 		input += string(key)

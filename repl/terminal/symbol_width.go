@@ -10,10 +10,11 @@ import (
 	"conclave/util/text/lazy"
 )
 
-// widthProbe draws a symbol in the first cell, requests the cursor's position, and erases the symbol.
-// The cursor is then in column 2. It is in column 3 if the terminal draws symbols of ambiguous width
+// widthProbe inserts a symbol before the text of the cursor's row, requests the cursor's position, and deletes the symbol.
+// The cursor is reported in column 2. It is in column 3 if the terminal draws symbols of ambiguous width
 // in two cells, as East Asian ones do, or reads the two bytes as Latin-1.
-const widthProbe = "\r·" + ansi.RequestCursorPositionReport + "\r" + ansi.EraseLineRight
+var widthProbe = ansi.SaveCursor + "\r" + ansi.InsertCharacter(2) + "·" + ansi.RequestCursorPositionReport +
+	"\r" + ansi.DeleteCharacter(2) + ansi.RestoreCursor
 
 // positionReport matches the reply to widthProbe, and captures its column.
 var positionReport = lazy.Regexp(`\x1b\[[0-9]+;([0-9]+)R`)
@@ -29,8 +30,7 @@ type widthQuery struct {
 }
 
 // QuerySymbolWidth asks the terminal whether it draws a symbol in one cell, and returns at once. If it does not,
-// reportWide is called on a new goroutine. The caller must hold the terminal's Keys, and the cursor's row
-// must be empty.
+// reportWide is called on a new goroutine. The caller must hold the terminal's Keys.
 func (t *Terminal) QuerySymbolWidth(reportWide func()) {
 	isFirst := false
 	t.keys.update(func() {
@@ -50,7 +50,7 @@ func (t *Terminal) QuerySymbolWidth(reportWide func()) {
 	}
 }
 
-// takeReply handles the reply if input has all of it, and returns the rest. Bubble Tea would read the
+// takeReply handles the reply if input has all of it, and returns the rest. The dashboard would read the
 // reply as F3 with a modifier.
 func (q *widthQuery) takeReply(input []byte) []byte {
 	if !q.isAwaited {

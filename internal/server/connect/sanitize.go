@@ -49,7 +49,7 @@ func sanitizeText(text string, hasColour bool) string {
 			}
 		}
 		b.WriteString(kvtext.Escape(line[start:]))
-		if latest != resetColour {
+		if isReset := latest == resetColour || latest == "\x1b[m"; !isReset {
 			b.WriteString(resetColour)
 		}
 		b.WriteString("\n")

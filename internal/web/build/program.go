@@ -15,10 +15,8 @@ import (
 // temporary copy, to which its file in _stubs is written under the given name. An overlay cannot do
 // that, because the go command refuses one for the module cache.
 var patches = map[string]string{
-	"github.com/atotto/clipboard":        "clipboard_js.go",
-	"github.com/charmbracelet/bubbletea": "tty_js.go",
-	"github.com/charmbracelet/x/term":    "term_other.go", // replaces a file that finds no terminal
-	"github.com/chzyer/readline":         "term_js.go",
+	"github.com/charmbracelet/x/term": "term_other.go", // replaces a file that finds no terminal
+	"github.com/chzyer/readline":      "term_js.go",
 }
 
 // inlined has the packages in which long statements spend their time. The others are compiled

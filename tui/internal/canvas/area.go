@@ -3,7 +3,7 @@ package canvas
 import (
 	"strings"
 
-	"github.com/charmbracelet/lipgloss"
+	"charm.land/lipgloss/v2"
 
 	"conclave/tui/internal/style"
 	"conclave/util/text/phrase"

@@ -3,7 +3,7 @@ package screen
 import (
 	"slices"
 
-	"github.com/charmbracelet/bubbles/key"
+	"charm.land/bubbles/v2/key"
 
 	"conclave/tui/internal/style"
 	"conclave/tui/internal/widget"

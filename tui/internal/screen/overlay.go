@@ -26,7 +26,7 @@ const (
 
 func isFullScreen(o *Overlay) bool { return !kindOf(o).isBox }
 
-// maxOverlayLines limits the content of an overlay, because a viewport measures every line of it.
+// maxOverlayLines limits the content of an overlay, because each frame lays out every line of it.
 const maxOverlayLines = 10_000
 
 // overlayBox is the layout of an overlay.
@@ -70,7 +70,7 @@ func (p *painter) layOutOverlay(o *Overlay) overlayBox {
 	for len(lines) > 0 && lines[0].isPinned {
 		box.headings, lines = append(box.headings, lines[0]), lines[1:]
 	}
-	o.viewport.Height = max(box.frame.H-boxBorders-box.padding-bottomPadding-len(box.headings), 1)
+	o.viewport.SetHeight(max(box.frame.H-boxBorders-box.padding-bottomPadding-len(box.headings), 1))
 	o.viewport.SetLines(withMargin(lines))
 	box.lines = lines
 	offset := o.Scroll
@@ -120,8 +120,8 @@ func (p *painter) drawOverlay(o *Overlay) {
 		drawResultRows(text.In(canvas.Rect{X: x, W: text.W - x, H: text.H}), o)
 	}
 	position := ""
-	if total := v.TotalLineCount(); total > v.Height {
-		position = fmt.Sprintf(" %d–%d of %d ", v.YOffset+1, v.YOffset+v.VisibleLineCount(), total)
+	if total := v.TotalLineCount(); total > v.Height() {
+		position = fmt.Sprintf(" %d–%d of %d ", v.YOffset()+1, v.YOffset()+v.VisibleLineCount(), total)
 	}
 	if box.search != "" {
 		search := padded(box.search)

@@ -115,8 +115,8 @@ func (l *resultList) search(filter string) {
 
 // drawResultRows draws the rows that the viewport of o shows. The first column of a is for the cursor.
 func drawResultRows(a canvas.Area, o *Overlay) {
-	l, top := o.results, o.viewport.YOffset
-	visible := l.matches[top:min(top+o.viewport.Height, len(l.matches))]
+	l, top := o.results, o.viewport.YOffset()
+	visible := l.matches[top:min(top+o.viewport.Height(), len(l.matches))]
 	rows := make([]resultRow, len(visible))
 	var keys []string
 	for y, at := range visible {
@@ -182,8 +182,8 @@ func (o *Overlay) moveCursor(lines int) {
 // keepCursorInView scrolls the viewport as little as is needed.
 func (o *Overlay) keepCursorInView() {
 	if line, v := o.cursorLine(), &o.viewport; line >= 0 {
-		v.SetYOffset(clamp(v.YOffset, line-v.Height+1, line))
-		o.Scroll = v.YOffset
+		v.SetYOffset(clamp(v.YOffset(), line-v.Height()+1, line))
+		o.Scroll = v.YOffset()
 	}
 }
 

@@ -65,8 +65,8 @@ func ScrollBy(s *scene.Scene, ui *UI, w, h int, lines int, st *style.Styles) {
 		// The next layout scrolls to the cursor.
 		o.moveCursor(lines)
 	} else if o != nil {
-		o.viewport.SetYOffset(o.viewport.YOffset + lines)
-		o.Scroll = o.viewport.YOffset
+		o.viewport.SetYOffset(o.viewport.YOffset() + lines)
+		o.Scroll = o.viewport.YOffset()
 		o.place = placeAt(content, o.Scroll, o.viewport.AtBottom(), kindOf(o).growsAtEnd)
 	} else if hasScrolledCard := p.scrollCard(lines); !hasScrolledCard {
 		p.scrollPicture(lines)
@@ -97,7 +97,7 @@ func ScrollPage(s *scene.Scene, ui *UI, w, h int, down bool, st *style.Styles) {
 	p := newPainter(s, ui, w, h, st)
 	lines := p.visibleLines().rows
 	if o, _ := p.topOverlay(); o != nil {
-		lines = o.viewport.Height
+		lines = o.viewport.Height()
 	}
 	if !down {
 		lines = -lines

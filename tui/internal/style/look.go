@@ -1,9 +1,10 @@
 package style
 
 import (
-	"strconv"
+	"image/color"
 
-	"github.com/charmbracelet/lipgloss"
+	"charm.land/lipgloss/v2"
+	"github.com/charmbracelet/x/ansi"
 )
 
 // Colour is one colour at each colour depth.
@@ -21,18 +22,18 @@ type Look struct {
 	Own        bool // a terminal uses its own default foreground; Fore is only for SVG export
 }
 
-// lookOf returns the attributes of a theme's style.
-func lookOf(s lipgloss.Style) Look {
-	fg, _ := s.GetForeground().(lipgloss.CompleteColor)
-	bg, _ := s.GetBackground().(lipgloss.CompleteColor)
-	// A style in the default foreground has only TrueColor, for SVG.
-	isDefault := fg.ANSI256 == ""
-	return Look{Fore: colourOf(fg), Back: colourOf(bg), Bold: s.GetBold(), Own: isDefault}
+func (l Look) bold() Look {
+	l.Bold = true
+	return l
 }
 
-func colourOf(c lipgloss.CompleteColor) Colour {
-	// An index is a decimal number or, for no colour, "", which gives 0.
-	many, _ := strconv.Atoi(c.ANSI256)
-	few, _ := strconv.Atoi(c.ANSI)
-	return Colour{c.TrueColor, uint8(many), uint8(few)}
+// at returns the value of c for a terminal that has colours.
+func (c Colour) at(p Profile) color.Color {
+	switch p {
+	case Sixteen:
+		return ansi.BasicColor(c.Few)
+	case Many:
+		return lipgloss.ANSIColor(c.Many)
+	}
+	return lipgloss.Color(c.Hex)
 }

@@ -4,8 +4,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-
-	"github.com/muesli/termenv"
 )
 
 // stockTerminal has the default colours of a terminal. Each of them shows bold text in a bright colour.
@@ -89,7 +87,7 @@ func TestLinesOfTheLargeThemeReachThreeToOne(t *testing.T) {
 		st := newStyles("large", True, isLight)
 		line := st.LookOf(Line).Fore
 		for _, background := range backgrounds {
-			for _, hex := range []string{line.Hex, termenv.ANSI256Color(line.Many).String()} {
+			for _, hex := range []string{line.Hex, hexOfIndex(line.Many)} {
 				if got := contrast(t, hex, background); got < 3 {
 					t.Errorf("%s on %s has a contrast of only %.1f", hex, background, got)
 				}

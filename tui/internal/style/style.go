@@ -1,12 +1,11 @@
 package style
 
 import (
-	"io"
 	"slices"
 	"strings"
 
-	"github.com/charmbracelet/lipgloss"
-	"github.com/muesli/termenv"
+	"charm.land/lipgloss/v2"
+	"github.com/charmbracelet/x/ansi"
 )
 
 // Ink is a semantic style: it says what a piece of text means, and a theme says how it looks.
@@ -41,22 +40,6 @@ const (
 	Many                    // 256 colours
 	True                    // 24-bit colour
 )
-
-// renderer returns a lipgloss renderer with profile p. It never inspects or queries the terminal.
-func (p Profile) renderer() *lipgloss.Renderer {
-	r := lipgloss.NewRenderer(io.Discard)
-	switch p {
-	case NoColour:
-		r.SetColorProfile(termenv.Ascii)
-	case Many:
-		r.SetColorProfile(termenv.ANSI256)
-	case True:
-		r.SetColorProfile(termenv.TrueColor)
-	default:
-		r.SetColorProfile(termenv.ANSI)
-	}
-	return r
-}
 
 // Themes lists the theme names, in the order in which Next cycles through them.
 var Themes = []string{"dark", "light", "plain", "large"}
@@ -96,11 +79,10 @@ func NewWithAttributes(name string, profile Profile, isLight bool) *Styles {
 		t = large()
 	}
 	// Colour alone sets a success apart from normal text.
-	t.styles[Good] = t.styles[StrongGood]
-	r := Sixteen.renderer()
-	for i, s := range t.styles {
-		s = t.withoutColour(s)
-		st.open[i] = openingOf(s.Renderer(r))
+	t.looks[Good] = t.looks[StrongGood]
+	for i, look := range t.looks {
+		s := t.withoutColour(look)
+		st.open[i] = openingOf(s)
 		st.hasGround[i] = s.GetReverse()
 	}
 	return st
@@ -118,12 +100,14 @@ func newStyles(name string, profile Profile, isLight bool) *Styles {
 	if name == "plain" {
 		profile = NoColour
 	}
-	t, r := newTheme(), profile.renderer()
-	st := &Styles{Name: name, Large: name == "large", Paper: colourOf(t.background)}
-	for i, s := range t.styles {
-		st.looks[i] = lookOf(s)
-		st.open[i] = openingOf(t.resolve(s, profile).Renderer(r))
-		st.hasGround[i] = st.open[i] != "" && st.looks[i].Back.Hex != ""
+	t := newTheme()
+	st := &Styles{Name: name, Large: name == "large", Paper: t.background, looks: t.looks}
+	if profile == NoColour {
+		return st
+	}
+	for i, look := range t.looks {
+		st.open[i] = openingOf(t.resolve(look, profile))
+		st.hasGround[i] = look.Back.Hex != ""
 	}
 	return st
 }
@@ -142,7 +126,7 @@ func (st *Styles) LookOf(i Ink) Look { return st.looks[i] }
 func (st *Styles) Open(i Ink) string { return st.open[i] }
 
 // Close is the escape sequence that ends text started with Open.
-const Close = "\x1b[" + termenv.ResetSeq + "m"
+const Close = ansi.ResetStyle
 
 // Ground reports whether style i has a background, which makes its spaces visible. No style has one
 // where Open is empty.

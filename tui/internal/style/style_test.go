@@ -1,12 +1,13 @@
 package style
 
 import (
+	"fmt"
 	"math"
 	"strconv"
 	"strings"
 	"testing"
 
-	"github.com/muesli/termenv"
+	"charm.land/lipgloss/v2"
 )
 
 // luminance returns the relative luminance of a colour, as WCAG 2 defines it.
@@ -27,6 +28,12 @@ func luminance(t *testing.T, hex string) float64 {
 		sum += weight * c
 	}
 	return sum
+}
+
+// hexOfIndex returns the colour that xterm gives to one of its 256 indexes.
+func hexOfIndex(index uint8) string {
+	r, g, b, _ := lipgloss.ANSIColor(index).RGBA()
+	return fmt.Sprintf("#%02x%02x%02x", r>>8, g>>8, b>>8)
 }
 
 func contrast(t *testing.T, a, b string) float64 {
@@ -62,7 +69,7 @@ func TestLightThemeOnWhiteTerminal(t *testing.T) {
 		Line: 3, Dim: 4.5, Good: 4.5, Doubt: 4.5, Bad: 4.5, Accent: 4.5,
 	} {
 		c := st.LookOf(ink).Fore
-		for _, hex := range []string{c.Hex, termenv.ANSI256Color(c.Many).String()} {
+		for _, hex := range []string{c.Hex, hexOfIndex(c.Many)} {
 			if got := contrast(t, hex, "#ffffff"); got < want {
 				t.Errorf("style %d in %s has a contrast of only %.1f", ink, hex, got)
 			}

@@ -1,16 +1,11 @@
 package style
 
-import (
-	"strconv"
+import "charm.land/lipgloss/v2"
 
-	"github.com/charmbracelet/lipgloss"
-	"github.com/muesli/termenv"
-)
-
-// theme is a lipgloss style for each Ink.
+// theme is a Look for each Ink.
 type theme struct {
-	background lipgloss.CompleteColor // only for SVG export
-	styles     [numInks]lipgloss.Style
+	background Colour // only for SVG export
+	looks      [numInks]Look
 
 	// avoidsFaint means that a grey becomes the default foreground where it would become faint text.
 	avoidsFaint bool
@@ -27,103 +22,96 @@ var themes = map[string]func() theme{"dark": dark, "light": light, "plain": plai
 const faint = 16
 
 // colour returns a colour with explicit values for 24-bit, 256-colour and 16-colour terminals.
-func colour(hex string, ansi256, ansi int) lipgloss.CompleteColor {
-	return lipgloss.CompleteColor{
-		TrueColor: hex, ANSI256: strconv.Itoa(ansi256), ANSI: strconv.Itoa(ansi),
-	}
-}
+func colour(hex string, many, few uint8) Colour { return Colour{Hex: hex, Many: many, Few: few} }
 
-func fg(hex string, ansi256, ansi int) lipgloss.Style {
-	return lipgloss.NewStyle().Foreground(colour(hex, ansi256, ansi))
-}
+func fg(hex string, many, few uint8) Look { return Look{Fore: colour(hex, many, few)} }
 
-// defaultFg returns a style in the terminal's default foreground, which is readable on any
+// defaultFg returns a look in the terminal's default foreground, which is readable on any
 // background. hex is used only for SVG export.
-func defaultFg(hex string) lipgloss.Style {
-	return lipgloss.NewStyle().Foreground(lipgloss.CompleteColor{TrueColor: hex})
-}
+func defaultFg(hex string) Look { return Look{Fore: Colour{Hex: hex}, Own: true} }
 
-// band returns a style with a background colour.
-func band(background, text lipgloss.CompleteColor) lipgloss.Style {
-	return lipgloss.NewStyle().Background(background).Foreground(text).Bold(true)
-}
+// band returns a look with a background colour.
+func band(background, text Colour) Look { return Look{Fore: text, Back: background, Bold: true} }
 
-// resolve adapts a style of t to profile p, and resolves defaultFg and faint.
+// resolve returns the style for a look of t on a terminal that has colours.
 //
 // Many terminals of 16 colours show bold text in the bright variant of its colour. The black text of
 // a band would turn grey there, and green would be unreadable on white, so those are not bold.
-func (t *theme) resolve(s lipgloss.Style, p Profile) lipgloss.Style {
-	look := lookOf(s)
-	isPaleIfBold := t.isLight && look.Fore.Few == uint8(termenv.ANSIGreen)
-	switch {
-	case look.Own:
-		return s.UnsetForeground()
-	case p != Sixteen:
+func (t *theme) resolve(look Look, p Profile) lipgloss.Style {
+	s := lipgloss.NewStyle().Bold(look.Bold)
+	if look.Own {
 		return s
-	case look.Fore.Few == faint:
-		return s.UnsetForeground().Faint(!t.avoidsFaint)
-	case look.Back.Hex != "", isPaleIfBold:
+	}
+	if p == Sixteen && look.Fore.Few == faint {
+		return s.Faint(!t.avoidsFaint)
+	}
+	s = s.Foreground(look.Fore.at(p))
+	isBand := look.Back.Hex != ""
+	if isBand {
+		s = s.Background(look.Back.at(p))
+	}
+	isPaleIfBold := t.isLight && look.Fore.Few == uint8(lipgloss.Green)
+	if p == Sixteen && (isBand || isPaleIfBold) {
 		return s.Bold(false)
 	}
 	return s
 }
 
-// withoutColour returns the attributes that stand for a style of t where there is no colour: a grey
+// withoutColour returns the attributes that stand for a look of t where there is no colour: a grey
 // becomes faint, and a band becomes reverse video.
-func (t *theme) withoutColour(s lipgloss.Style) lipgloss.Style {
-	look := lookOf(s)
+func (t *theme) withoutColour(look Look) lipgloss.Style {
 	isFaint := look.Fore.Few == faint && !t.avoidsFaint
 	return lipgloss.NewStyle().Bold(look.Bold).Faint(isFaint).Reverse(look.Back.Hex != "")
 }
 
 func dark() theme {
 	black := colour("#12161d", 233, 0)
-	return theme{background: black, styles: [numInks]lipgloss.Style{
+	return theme{background: black, looks: [numInks]Look{
 		Text:      defaultFg("#c6ced8"),
 		Dim:       fg("#7f8b99", 245, faint),
 		Line:      fg("#3d4855", 239, faint),
-		Strong:    defaultFg("#f0f4f8").Bold(true),
+		Strong:    defaultFg("#f0f4f8").bold(),
 		Good:      fg("#79d6a0", 115, 2),
-		Doubt:     fg("#f5bd4f", 215, 3).Bold(true),
-		Bad:       fg("#ff7d76", 210, 9).Bold(true),
-		Accent:    fg("#6fc3ff", 117, 14).Bold(true),
-		Speech:    defaultFg("#f0f4f8").Bold(true),
+		Doubt:     fg("#f5bd4f", 215, 3).bold(),
+		Bad:       fg("#ff7d76", 210, 9).bold(),
+		Accent:    fg("#6fc3ff", 117, 14).bold(),
+		Speech:    defaultFg("#f0f4f8").bold(),
 		BandDoubt: band(colour("#f5bd4f", 215, 3), black),
 		// The Linux console has no bright backgrounds, and black is unreadable on its red.
 		BandBad:    band(colour("#ff7d76", 210, 1), colour("#12161d", 233, 15)),
 		BandAccent: band(colour("#6fc3ff", 117, 14), black),
 		BandGood:   band(colour("#79d6a0", 115, 2), black),
-		StrongGood: fg("#79d6a0", 115, 2).Bold(true),
+		StrongGood: fg("#79d6a0", 115, 2).bold(),
 	}}
 }
 
 func light() theme {
 	white := colour("#fdfcf9", 231, 15)
-	return theme{background: white, isLight: true, styles: [numInks]lipgloss.Style{
+	return theme{background: white, isLight: true, looks: [numInks]Look{
 		Text:   defaultFg("#2c343d"),
 		Dim:    fg("#69737e", 243, faint),
 		Line:   fg("#89929d", 246, faint),
-		Strong: defaultFg("#0d1319").Bold(true),
+		Strong: defaultFg("#0d1319").bold(),
 		Good:   fg("#18793a", 28, 2),
 		// ANSI yellow is unreadable on white.
-		Doubt:      fg("#955f00", 94, 5).Bold(true),
-		Bad:        fg("#c4232f", 160, 1).Bold(true),
-		Accent:     fg("#0a63c9", 26, 4).Bold(true),
-		Speech:     defaultFg("#0d1319").Bold(true),
+		Doubt:      fg("#955f00", 94, 5).bold(),
+		Bad:        fg("#c4232f", 160, 1).bold(),
+		Accent:     fg("#0a63c9", 26, 4).bold(),
+		Speech:     defaultFg("#0d1319").bold(),
 		BandDoubt:  band(colour("#ffd27a", 222, 3), colour("#2c1d00", 233, 0)),
 		BandBad:    band(colour("#c4232f", 160, 1), white),
 		BandAccent: band(colour("#0a63c9", 26, 4), white),
 		// White is unreadable on ANSI green.
 		BandGood:   band(colour("#18793a", 28, 2), colour("#fdfcf9", 231, 0)),
-		StrongGood: fg("#18793a", 28, 2).Bold(true),
+		StrongGood: fg("#18793a", 28, 2).bold(),
 	}}
 }
 
 // plain is black on white in SVG export. On a terminal, New drops its colours.
 func plain() theme {
 	t := theme{background: colour("#ffffff", 231, 15)}
-	for i := range t.styles {
-		t.styles[i] = fg("#1a1a1a", 234, 0)
+	for i := range t.looks {
+		t.looks[i] = fg("#1a1a1a", 234, 0)
 	}
 	return t
 }
@@ -131,7 +119,7 @@ func plain() theme {
 func large() theme {
 	t := dark()
 	// Lines need a contrast ratio of 3:1, as WCAG 2 asks of graphics. Those of the light theme have it.
-	t.styles[Line] = t.styles[Dim]
+	t.looks[Line] = t.looks[Dim]
 	return emphasize(t, "#e6ebf1", "#98a3b0")
 }
 
@@ -141,8 +129,8 @@ func largeOnLight() theme { return emphasize(light(), "#1a212a", "#505a65") }
 // without the faint attribute.
 func emphasize(t theme, textHex, dimHex string) theme {
 	t.avoidsFaint = true
-	t.styles[Text] = defaultFg(textHex).Bold(true)
-	t.styles[Dim] = defaultFg(dimHex)
-	t.styles[Good] = t.styles[Good].Bold(true)
+	t.looks[Text] = defaultFg(textHex).bold()
+	t.looks[Dim] = defaultFg(dimHex)
+	t.looks[Good] = t.looks[Good].bold()
 	return t
 }

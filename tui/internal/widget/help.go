@@ -1,9 +1,9 @@
 package widget
 
 import (
-	"github.com/charmbracelet/bubbles/help"
-	"github.com/charmbracelet/bubbles/key"
-	"github.com/charmbracelet/lipgloss"
+	"charm.land/bubbles/v2/help"
+	"charm.land/bubbles/v2/key"
+	"charm.land/lipgloss/v2"
 
 	"conclave/tui/internal/style"
 	"conclave/util/draw/cells"
@@ -24,27 +24,17 @@ type Section struct {
 }
 
 func newHelp() help.Model {
-	plain := markerRenderer().NewStyle()
 	return help.Model{ShortSeparator: "   ", Styles: help.Styles{
 		ShortKey: marker(style.Strong), ShortDesc: marker(style.Dim),
 		FullKey: marker(style.Strong), FullDesc: marker(style.Text),
-		ShortSeparator: plain, FullSeparator: plain, Ellipsis: plain,
 	}}
 }
 
 // ShortHelp renders, on one line, the leading bindings that fit in width cells.
 func ShortHelp(bindings []key.Binding, width int) []Span {
 	h := newHelp()
-	h.Width = max(width, 1)
-	view := h.ShortHelpView(bindings)
-	if lipgloss.Width(view) > h.Width {
-		// help stops at Width only if at least two cells remain for its ellipsis, and otherwise
-		// overflows. Our ellipsis is empty, and two extra cells are too few for another binding, so
-		// the result fits in width.
-		h.Width += 2
-		view = h.ShortHelpView(bindings)
-	}
-	return parse(view)
+	h.SetWidth(max(width, 1))
+	return parse(h.ShortHelpView(bindings))
 }
 
 // FullHelp renders sections in one column. If that is taller than height, it uses two columns,

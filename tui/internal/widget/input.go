@@ -4,10 +4,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/charmbracelet/bubbles/cursor"
-	"github.com/charmbracelet/bubbles/key"
-	"github.com/charmbracelet/bubbles/textinput"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	"charm.land/bubbles/v2/textinput"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/tui/internal/style"
 	"conclave/util/draw/cells"
@@ -36,7 +35,10 @@ func newInput() textinput.Model {
 	in.Prompt = ""
 	// The paste key would run an external clipboard program.
 	in.KeyMap.Paste.Unbind()
-	in.Cursor.SetMode(cursor.CursorStatic)
+	in.SetStyles(textinput.Styles{
+		Focused: textinput.StyleState{Text: marker(style.Strong)},
+		Cursor:  textinput.CursorStyle{Color: markerColour(style.BandAccent)},
+	})
 	in.Focus()
 	return in
 }
@@ -64,8 +66,7 @@ func lineOf(in textinput.Model) Line {
 
 // Insert returns the line with text inserted at the cursor. It sets only Text and Cursor.
 func (l Line) Insert(text string) Line {
-	// Paste keeps text such as "left" from matching a key binding.
-	in, _ := l.model().Update(tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune(hideTabs(text)), Paste: true})
+	in, _ := l.model().Update(tea.PasteMsg{Content: hideTabs(text)})
 	return lineOf(in)
 }
 
@@ -77,7 +78,7 @@ var (
 
 // Edit returns the line after one of readline's keys that move the cursor or change the text. Other
 // keys change nothing.
-func (l Line) Edit(msg tea.KeyMsg) (edited Line) {
+func (l Line) Edit(msg tea.KeyPressMsg) (edited Line) {
 	switch {
 	case key.Matches(msg, yankKey):
 		edited = l.Insert(l.Killed)
@@ -87,7 +88,7 @@ func (l Line) Edit(msg tea.KeyMsg) (edited Line) {
 		edited = l.moveOrDelete(msg)
 	}
 	edited.Killed = l.Killed
-	keys := &textinput.DefaultKeyMap
+	keys := textinput.DefaultKeyMap()
 	isKill := key.Matches(msg,
 		keys.DeleteBeforeCursor, keys.DeleteAfterCursor,
 		keys.DeleteWordBackward, keys.DeleteWordForward)
@@ -113,37 +114,18 @@ func (l Line) transpose() Line {
 	return Line{Text: l.Text[:start] + swapped + l.Text[end:], Cursor: end}
 }
 
-func (l Line) moveOrDelete(msg tea.KeyMsg) Line {
+func (l Line) moveOrDelete(msg tea.KeyPressMsg) Line {
 	// A tab separates words, which its alias would not.
 	in := Line{Text: kvtext.TabsAsSpaces(l.Text), Cursor: l.Cursor}.model()
-	keys := &in.KeyMap
-	before, after := l.split()
-	// textinput moves and deletes by rune, so repeat the key to cover a whole grapheme cluster.
-	repeat := 1
-	switch {
-	case key.Matches(msg, keys.CharacterBackward, keys.DeleteCharacterBackward):
-		repeat = utf8.RuneCountInString(before[len(before)-phrase.LastLen(before):])
-	case key.Matches(msg, keys.CharacterForward, keys.DeleteCharacterForward):
-		repeat = utf8.RuneCountInString(after[:phrase.FirstLen(after)])
-	case key.Matches(msg, keys.DeleteWordForward):
-		// textinput's own version panics on the last rune, and deletes two words if the first
-		// has one letter. Move over the word and delete backward instead.
-		start := in.Position()
-		in, _ = in.Update(tea.KeyMsg{Type: tea.KeyCtrlRight})
-		msg, repeat = tea.KeyMsg{Type: tea.KeyBackspace}, in.Position()-start
-	case key.Matches(msg, keys.DeleteWordBackward):
-		// textinput's own version also deletes a leading space.
-		end := in.Position()
-		in, _ = in.Update(tea.KeyMsg{Type: tea.KeyCtrlLeft})
-		msg, repeat = tea.KeyMsg{Type: tea.KeyDelete}, end-in.Position()
-	case !key.Matches(msg, keys.WordBackward, keys.WordForward):
-		// textinput would insert the letter of an unbound Alt key. Only Alt-B and Alt-F need their
-		// letters.
-		msg.Runes = nil
+	if key.Matches(msg, in.KeyMap.DeleteCharacterBackward) && in.Position() > 0 {
+		// textinput's own version takes a combining mark off its letter. Move over the whole grapheme
+		// cluster and delete forward instead.
+		in, _ = in.Update(tea.KeyPressMsg{Code: tea.KeyLeft})
+		msg = tea.KeyPressMsg{Code: tea.KeyDelete}
 	}
-	for range repeat {
-		in, _ = in.Update(msg)
-	}
+	// textinput would insert the text of a key.
+	msg.Text = ""
+	in, _ = in.Update(msg)
 	// The cursor is now where the removed text began. Remove the same bytes from the text that has the tabs.
 	edited := lineOf(in)
 	numRemoved := len(l.Text) - len(edited.Text)
@@ -163,8 +145,7 @@ func (l Line) View(width int, blockCursor bool) []Span {
 	before = cells.Printable(kvtext.TabsAsSpaces(before))
 	after = cells.Printable(kvtext.TabsAsSpaces(after))
 	in := newInput()
-	in.Width = max(width-reserved, 1)
-	in.TextStyle, in.Cursor.Style = marker(style.Strong), marker(style.BandAccent)
+	in.SetWidth(max(width-reserved, 1))
 	in.SetValue(before + after)
 	pos := utf8.RuneCountInString(before)
 	// textinput scrolls only to follow the cursor, so move the cursor to the lookahead and back.
@@ -184,7 +165,7 @@ func (l Line) View(width int, blockCursor bool) []Span {
 		}
 	}
 	// textinput may measure a glyph as narrower than the canvas does, as it does a joined emoji.
-	left = phrase.Tail(left, in.Width+1)
+	left = phrase.Tail(left, in.Width()+1)
 	if len(left) < len(before) {
 		left = "…" + left
 	}

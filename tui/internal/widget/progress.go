@@ -1,8 +1,7 @@
 package widget
 
 import (
-	"github.com/charmbracelet/bubbles/progress"
-	"github.com/muesli/termenv"
+	"charm.land/bubbles/v2/progress"
 
 	"conclave/tui/internal/style"
 )
@@ -10,12 +9,10 @@ import (
 // ProgressBar renders a bar of width cells, of which the given fraction is filled. The filled part
 // is a heavier line, so the bar can be read without colour.
 func ProgressBar(fraction float64, width int) []Span {
-	// The colours are markers, which parse turns back into inks. They are indexes among 256
-	// colours.
+	// The colours are markers, which parse turns back into inks.
 	bar := progress.New(
 		progress.WithWidth(width), progress.WithoutPercentage(),
-		progress.WithFillCharacters('━', '─'), progress.WithColorProfile(termenv.ANSI256),
-		progress.WithSolidFill(markerColour(style.Accent)),
+		progress.WithFillCharacters('━', '─'), progress.WithColors(markerColour(style.Accent)),
 	)
 	bar.EmptyColor = markerColour(style.Line)
 	return parse(bar.ViewAs(fraction))

@@ -8,13 +8,11 @@
 package widget
 
 import (
-	"io"
+	"image/color"
 	"strconv"
 	"strings"
-	"sync"
 
-	"github.com/charmbracelet/lipgloss"
-	"github.com/muesli/termenv"
+	"charm.land/lipgloss/v2"
 
 	"conclave/tui/internal/style"
 )
@@ -30,29 +28,20 @@ type Span = struct {
 // which parse reads.
 const firstMarker = 16
 
-// markerRenderer renders marker styles. Its profile is fixed, so it never inspects the terminal.
-var markerRenderer = sync.OnceValue(func() *lipgloss.Renderer {
-	r := lipgloss.NewRenderer(io.Discard)
-	r.SetColorProfile(termenv.ANSI256)
-	return r
-})
-
-func markerColour(ink style.Ink) string { return strconv.Itoa(firstMarker + int(ink)) }
+func markerColour(ink style.Ink) color.Color { return lipgloss.ANSIColor(firstMarker + ink) }
 
 // marker returns the marker style of ink.
-func marker(ink style.Ink) lipgloss.Style {
-	return markerRenderer().NewStyle().Foreground(lipgloss.Color(markerColour(ink)))
-}
+func marker(ink style.Ink) lipgloss.Style { return lipgloss.NewStyle().Foreground(markerColour(ink)) }
 
 // parse splits one line of a component's output into spans. Unmarked text is style.Text.
 func parse(line string) (spans []Span) {
 	ink := style.Text
 	for line != "" {
-		text, rest, _ := strings.Cut(line, termenv.CSI)
+		text, rest, _ := strings.Cut(line, "\x1b[")
 		if text != "" {
 			spans = append(spans, Span{text, ink})
 		}
-		// An escape sequence has parameters such as "38;5;17" for colour 17, or "0" for a reset.
+		// An escape sequence has parameters such as "38;5;17" for colour 17, and none for a reset.
 		var params string
 		params, line, _ = strings.Cut(rest, "m")
 		// A marker style sets nothing but the colour, so only the last parameter can be a marker.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/charmbracelet/bubbles/key"
-	tea "github.com/charmbracelet/bubbletea"
+	"charm.land/bubbles/v2/key"
+	tea "charm.land/bubbletea/v2"
 
 	"conclave/tui/internal/style"
 	"conclave/util/text/phrase"
@@ -27,14 +27,14 @@ func lineAt(s string) Line {
 	return Line{Text: strings.Replace(s, "|", "", 1), Cursor: strings.Index(s, "|")}
 }
 
+func press(code rune) tea.KeyPressMsg { return tea.KeyPressMsg{Code: code} }
+func alt(code rune) tea.KeyPressMsg   { return tea.KeyPressMsg{Code: code, Mod: tea.ModAlt} }
+func ctrl(code rune) tea.KeyPressMsg  { return tea.KeyPressMsg{Code: code, Mod: tea.ModCtrl} }
+
 func TestEdit(t *testing.T) {
-	press := func(k tea.KeyType) tea.KeyMsg { return tea.KeyMsg{Type: k} }
-	alt := func(r rune) tea.KeyMsg {
-		return tea.KeyMsg{Type: tea.KeyRunes, Runes: []rune{r}, Alt: true}
-	}
 	for _, c := range []struct {
 		before string
-		key    tea.KeyMsg
+		key    tea.KeyPressMsg
 		want   string
 	}{
 		{"a" + family + "|b", press(tea.KeyBackspace), "a|b"},
@@ -42,12 +42,15 @@ func TestEdit(t *testing.T) {
 		{"a 🇩🇪🇫🇷|", press(tea.KeyLeft), "a 🇩🇪|🇫🇷"},
 		{"|e\u0301x", press(tea.KeyRight), "e\u0301|x"},
 		{"a |", press(tea.KeyBackspace), "a|"},
+		{"ae\u0301|b", press(tea.KeyBackspace), "a|b"},
+		{"aदि|", press(tea.KeyBackspace), "a|"},
+		{"a\t|b", press(tea.KeyBackspace), "a|b"},
 		{"|a", press(tea.KeyBackspace), "|a"},
 		{"a|", press(tea.KeyDelete), "a|"},
-		{"PUT 日本| 1", press(tea.KeyCtrlW), "PUT | 1"},
-		{" ab|", press(tea.KeyCtrlW), " |"},
-		{"PUT |a 1", press(tea.KeyCtrlU), "|a 1"},
-		{"PUT |a 1", press(tea.KeyCtrlK), "PUT |"},
+		{"PUT 日本| 1", ctrl('w'), "PUT | 1"},
+		{" ab|", ctrl('w'), " |"},
+		{"PUT |a 1", ctrl('u'), "|a 1"},
+		{"PUT |a 1", ctrl('k'), "PUT |"},
 		{"PUT |a 1", press(tea.KeyHome), "|PUT a 1"},
 		{"PUT bob|", alt('b'), "PUT |bob"},
 		{"PUT |a 1", alt('d'), "PUT | 1"},
@@ -57,13 +60,13 @@ func TestEdit(t *testing.T) {
 		{"PUT a|", alt('d'), "PUT a|"},
 		{"|PUT bob", alt('f'), "PUT| bob"},
 		{"é|日", press(tea.KeyEnd), "é日|"},
-		{"ab|cd", press(tea.KeyCtrlT), "acb|d"},
-		{"|ab", press(tea.KeyCtrlT), "ba|"},
-		{"a" + family + "|", press(tea.KeyCtrlT), family + "a|"},
-		{"é|", press(tea.KeyCtrlT), "é|"},
-		{"|", press(tea.KeyCtrlT), "|"},
+		{"ab|cd", ctrl('t'), "acb|d"},
+		{"|ab", ctrl('t'), "ba|"},
+		{"a" + family + "|", ctrl('t'), family + "a|"},
+		{"é|", ctrl('t'), "é|"},
+		{"|", ctrl('t'), "|"},
 		{"PUT|", alt('x'), "PUT|"},
-		{"PUT|", press(tea.KeyCtrlV), "PUT|"},
+		{"PUT|", ctrl('v'), "PUT|"},
 	} {
 		got := lineAt(c.before).Edit(c.key)
 		if got.Text != lineAt(c.want).Text || got.Cursor != lineAt(c.want).Cursor {
@@ -73,15 +76,15 @@ func TestEdit(t *testing.T) {
 }
 
 func TestYankInsertsTheLastKill(t *testing.T) {
-	for kill, want := range map[tea.KeyType]string{
-		tea.KeyCtrlU:     " 1PUT é",
-		tea.KeyCtrlK:     "PUT é 1",
-		tea.KeyCtrlW:     "PUT  1é",
-		tea.KeyBackspace: "PUT  1",
+	for kill, want := range map[tea.KeyPressMsg]string{
+		ctrl('u'):               " 1PUT é",
+		ctrl('k'):               "PUT é 1",
+		ctrl('w'):               "PUT  1é",
+		press(tea.KeyBackspace): "PUT  1",
 	} {
 		line := lineAt("PUT é| 1")
-		for _, key := range []tea.KeyType{kill, tea.KeyEnd, tea.KeyCtrlY} {
-			line = line.Edit(tea.KeyMsg{Type: key})
+		for _, key := range []tea.KeyPressMsg{kill, press(tea.KeyEnd), ctrl('y')} {
+			line = line.Edit(key)
 		}
 		if line.Text != want {
 			t.Errorf("after %s, end and ctrl+y the line is %q, want %q", kill, line.Text, want)
@@ -150,8 +153,8 @@ func TestShortHelpFitsWidth(t *testing.T) {
 }
 
 func TestProgressBar(t *testing.T) {
-	filled, empty := Span{"━", style.Accent}, Span{"─", style.Line}
-	if got := ProgressBar(0.25, 4); !slices.Equal(got, []Span{filled, empty, empty, empty}) {
+	filled, empty := Span{"━", style.Accent}, Span{"───", style.Line}
+	if got := ProgressBar(0.25, 4); !slices.Equal(got, []Span{filled, empty}) {
 		t.Errorf("got %+v", got)
 	}
 }
@@ -163,7 +166,7 @@ func TestViewportKeepsStyles(t *testing.T) {
 	}
 	lines[9][1].Text = "\x1b[31m"
 	var v Viewport
-	v.Height = 2
+	v.SetHeight(2)
 	v.SetLines(lines)
 	v.SetYOffset(100)
 	got := v.Visible()

@@ -4,28 +4,24 @@
 package palette
 
 import (
-	"io"
 	"strings"
 
-	"github.com/charmbracelet/lipgloss"
-	"github.com/muesli/termenv"
+	"charm.land/lipgloss/v2"
 )
 
 // Palette has a style for each meaning.
 type Palette struct{ Dim, Bold, Good, Doubt, Bad, Accent lipgloss.Style }
 
-// For returns the palette for the terminal that the environment describes.
+// For returns the palette for the terminal that the environment describes. Its styles always write
+// escape sequences, so output without colour must use no palette.
 func For(lookupEnv func(string) (string, bool)) *Palette {
-	// With a fixed profile, the renderer never queries the terminal.
-	renderer := lipgloss.NewRenderer(io.Discard)
-	renderer.SetColorProfile(termenv.ANSI256)
-	base := renderer.NewStyle()
+	base := lipgloss.NewStyle()
 	p := &Palette{
 		Dim:    base.Faint(true),
 		Bold:   base.Bold(true),
-		Good:   base.Foreground(lipgloss.ANSIColor(termenv.ANSIGreen)),
-		Doubt:  base.Foreground(lipgloss.ANSIColor(termenv.ANSIMagenta)),
-		Bad:    base.Foreground(lipgloss.ANSIColor(termenv.ANSIRed)),
+		Good:   base.Foreground(lipgloss.Green),
+		Doubt:  base.Foreground(lipgloss.Magenta),
+		Bad:    base.Foreground(lipgloss.Red),
 		Accent: base.Bold(true),
 	}
 	term, _ := lookupEnv("TERM")
