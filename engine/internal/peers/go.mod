@@ -18,6 +18,7 @@ require (
 	github.com/google/flatbuffers v26.12.11+incompatible // indirect
 	github.com/klauspost/compress v1.21.1 // indirect
 	github.com/tidwall/btree v1.8.2 // indirect
+	github.com/tidwall/btree/v2 v2.0.0 // indirect
 	github.com/tidwall/gjson v1.22.4 // indirect
 	github.com/tidwall/grect v0.1.4 // indirect
 	github.com/tidwall/match v1.2.3 // indirect
