@@ -21,6 +21,12 @@ func (t Tooling) Invariants() []tooling.InvariantState {
 	return clientsOf(t.cluster).History.Invariants()
 }
 
+// RemoveInvariant stops checking the invariant with a name, if there is one.
+func (t Tooling) RemoveInvariant(name string) {
+	defer lock(t.cluster).Unlock()
+	clientsOf(t.cluster).History.RemoveInvariant(name)
+}
+
 // VerifyInvariants is the part of [Cluster.Verify] that returns ErrInvariant.
 func (t Tooling) VerifyInvariants() error {
 	defer lock(t.cluster).Unlock()

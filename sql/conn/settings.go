@@ -91,6 +91,23 @@ func (c *Conn) KeepAsInitial() {
 	c.settings.initial = c.settings.values
 }
 
+// Parameters is a snapshot of what SET has changed in one connection. The zero value has no changes.
+type Parameters struct {
+	values      values
+	customNames []string
+}
+
+// Parameters returns a snapshot, without the values of SET LOCAL.
+func (c *Conn) Parameters() Parameters {
+	return Parameters{c.settings.withoutLocal(), slices.Clone(c.settings.customNames)}
+}
+
+// RestoreParameters returns to a snapshot of this connection. No transaction may be open.
+func (c *Conn) RestoreParameters(p Parameters) {
+	c.settings.customNames = p.customNames
+	c.restoreSettings(p.values)
+}
+
 // restoreSettings makes v the current values.
 func (c *Conn) restoreSettings(v values) {
 	s := &c.settings

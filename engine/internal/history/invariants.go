@@ -70,6 +70,15 @@ func (st *Store) SetInvariant(v check.Invariant) error {
 	return nil
 }
 
+// RemoveInvariant stops checking the invariant with a name, if there is one.
+func (st *Store) RemoveInvariant(name string) {
+	if st.invariants == nil {
+		return
+	}
+	hasName := func(m *check.Monitor) bool { return m.Name == name }
+	st.invariants.monitors = slices.DeleteFunc(st.invariants.monitors, hasName)
+}
+
 // resetMonitors creates a new monitor for each one in list, and replays all commits so far.
 func (st *Store) resetMonitors(list []*check.Monitor) {
 	var unchecked []uncheckedCommit
