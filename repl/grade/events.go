@@ -12,13 +12,15 @@ import (
 	"conclave/engine/protocol/nodename"
 	"conclave/engine/view"
 	"conclave/repl/lang"
+	"conclave/repl/saga"
 	"conclave/repl/session"
 	"conclave/util/text/phrase"
 )
 
 // The end state of a cluster can be forged, so a rubric can also examine how it came about. The
-// event log lists what the clients and the nodes did during the set-up and the submission, in
-// order. It merges the engine's trace, without the messages, and the results of the statements.
+// event log lists what the clients and the nodes did during the set-up and the submission, and what
+// has followed from that since (consequences.go), in order. It merges the engine's trace and the
+// results of the statements.
 
 // The columns of an event.
 const (
@@ -31,6 +33,9 @@ const (
 	colKey
 	colValue
 	colBy // the other transaction or node
+	colMessage
+	colFrom
+	colTo
 	colMode
 	colIsolation
 	colOutcome
@@ -38,7 +43,7 @@ const (
 )
 
 var columnNames = [numColumns]string{"at", "op", "txn", "session", "node", "statement", "key",
-	"value", "by", "mode", "isolation", "outcome"}
+	"value", "by", "message", "from", "to", "mode", "isolation", "outcome"}
 
 // maxTrace is the number of trace events of one statement that the log can take.
 const maxTrace = 100_000
@@ -65,11 +70,17 @@ func (e *event) String() string {
 // eventLog records the events of one cluster.
 type eventLog struct {
 	names  nodename.Table // of the nodes, when the submission has ended
-	events []event
+	events []*event
 	txns   map[string]*loggedTxn
 	seq    uint64 // of the last trace event that was read
 
-	hasGap bool // a statement has had more than maxTrace trace events
+	// cluster is the one on which the submission runs. A task may replace that of the sessions.
+	cluster *engine.Cluster
+	rubric  rubricActions
+
+	hasMessages bool // some pattern of the rubric asks for messages
+	hasGap      bool // the trace has dropped events before they were read
+	isStale     bool // the cluster has run since the last call of update
 }
 
 // request is a statement that a client has submitted.
@@ -78,16 +89,21 @@ type request struct{ statement, key, value string }
 // loggedTxn is what an eventLog remembers of a transaction.
 type loggedTxn struct {
 	id                   uint64
+	session              string
 	mode, level, outcome string
 	request              request    // its latest operation
 	op                   *engine.Op // that operation's kind and operands
+	replySeq             uint64     // its latest reply
 	scanSeq              uint64     // the reply to its latest scan
 	unknownSeq           uint64     // when its client was told that the outcome is unknown, or 0
 
-	// As indexes into eventLog.events:
-	writes     map[string][]int // the writes of each key that are not undone, oldest first
-	savepoints map[string]int   // the first event after each savepoint
-	reads      map[string][]int // the reads of each key, oldest first, without those of scans
+	hasCommitEvent bool
+	// isRubrics means that the rubric has begun or ended the transaction. The log ignores it from then on.
+	isRubrics bool
+
+	writes     map[string][]*event // the writes of each key that are not undone, oldest first
+	savepoints map[string]uint64   // the seq of each savepoint
+	reads      map[string][]*event // the reads of each key, oldest first, without those of scans
 }
 
 // readOp returns the op of a read of key.
@@ -98,14 +114,32 @@ func (t *loggedTxn) readOp(key string) string {
 	return "read"
 }
 
-func (l *eventLog) add(seq uint64, c cells) { l.events = append(l.events, event{cells: c, seq: seq}) }
+func (l *eventLog) add(seq uint64, c cells) *event {
+	e := &event{cells: c, seq: seq}
+	l.events = append(l.events, e)
+	return e
+}
 
-// record adds the events up to the result r. l may be nil.
+// record adds the events up to r, a result of the set-up or the submission. l may be nil.
 func (l *eventLog) record(sess *session.Sessions, r *session.Result) {
 	if l == nil {
 		return
 	}
-	l.readTrace(sess.Cluster())
+	l.recordTrace(sess)
+	l.addResult(sess, r)
+}
+
+// recordTrace adds all trace events since its last call.
+func (l *eventLog) recordTrace(sess *session.Sessions) {
+	l.cluster = sess.Cluster()
+	trace := l.readTrace()
+	for i := range trace {
+		l.addTraced(sess, &trace[i])
+	}
+}
+
+// addResult adds the events of a statement's result. The trace up to it must have been added.
+func (l *eventLog) addResult(sess *session.Sessions, r *session.Result) {
 	c := cells{colOp: "statement", colTxn: r.Txn, colSession: r.Session,
 		colStatement: lang.Keyword(r.Stmt), colValue: r.Statement}
 	switch st := r.Stmt.(type) {
@@ -115,10 +149,8 @@ func (l *eventLog) record(sess *session.Sessions, r *session.Result) {
 		c[colKey] = st.Name
 	case lang.Begin, lang.Commit, lang.Rollback: // the last two may have AND CHAIN
 		l.recordMode(sess, r)
-	case lang.Saga:
-		l.recordSaga(r, nil)
 	case lang.Do:
-		l.recordSaga(r, st.Undo)
+		l.recordUndo(r, st.Undo)
 	case lang.Scan: // the trace has only the number of keys
 		for _, pair := range r.Pairs {
 			if t := l.txns[r.Txn]; t != nil {
@@ -149,11 +181,8 @@ func (l *eventLog) recordMode(sess *session.Sessions, r *session.Result) {
 	}
 }
 
-// recordSaga marks the transaction of a SAGA or a DO, and adds an event for each write of its UNDO.
-func (l *eventLog) recordSaga(r *session.Result, undo lang.Writes) {
-	if t := l.txns[r.Txn]; t != nil && t.mode == "" {
-		t.mode = "saga"
-	}
+// recordUndo adds an event for each write of a DO's UNDO.
+func (l *eventLog) recordUndo(r *session.Result, undo lang.Writes) {
 	for _, w := range undo {
 		op, _ := session.OpOf(w)
 		l.add(l.seq, cells{colOp: "undo", colTxn: r.Txn, colStatement: lang.Keyword(w),
@@ -161,31 +190,47 @@ func (l *eventLog) recordSaga(r *session.Result, undo lang.Writes) {
 	}
 }
 
-// readTrace adds the trace events since its last call.
-func (l *eventLog) readTrace(cluster *engine.Cluster) {
-	if total := cluster.TraceTotal(); total > l.seq {
-		for _, e := range cluster.Trace(int(total - l.seq)) {
-			l.addTraced(&e)
+// readTrace returns the trace events since its last call.
+func (l *eventLog) readTrace() (trace []engine.TraceView) {
+	if total := l.cluster.TraceTotal(); total > l.seq {
+		trace = l.cluster.Trace(int(total - l.seq))
+		// A full trace first drops the rounds that a waiting cluster repeats, which hide nothing, and
+		// then its oldest events.
+		if total-l.seq > maxTrace && l.cluster.Trace(0)[0].Seq > l.seq+1 {
+			l.hasGap = true
 		}
-		l.hasGap = l.hasGap || total-l.seq > maxTrace
 		l.seq = total
+		l.isStale = true
 	}
-	cluster.LimitTrace(maxTrace) // also after the submission's SET trace
+	l.cluster.LimitTrace(maxTrace) // also after a SET trace
+	return trace
 }
 
-func (l *eventLog) addTraced(e *engine.TraceView) {
+func newLoggedTxn(sess *session.Sessions, id uint64) *loggedTxn {
+	t := &loggedTxn{id: id, session: sess.Owner(id),
+		writes: map[string][]*event{}, savepoints: map[string]uint64{}, reads: map[string][]*event{}}
+	if strings.HasPrefix(sess.Tooling().JobKey(id), saga.Key("")) {
+		t.mode = "saga"
+	}
+	return t
+}
+
+func (l *eventLog) addTraced(sess *session.Sessions, e *engine.TraceView) {
 	c := cells{colOp: e.Event, colTxn: phrase.Txn(e.Txn), colNode: e.Node, colKey: e.Key()}
 	t := l.txns[c[colTxn]]
 	if t == nil {
-		t = &loggedTxn{id: e.Txn, writes: map[string][]int{}, savepoints: map[string]int{},
-			reads: map[string][]int{}}
+		t = newLoggedTxn(sess, e.Txn)
 		if e.Txn != 0 {
 			l.txns[c[colTxn]] = t
 			l.add(e.Seq, cells{colOp: "begin", colTxn: c[colTxn], colNode: e.Node})
 		}
 	}
 	switch {
-	case e.Message != 0, e.EventKind() == engine.TraceSync, e.EventKind() == engine.TraceTimestamp:
+	case e.Message != 0:
+		if l.hasMessages {
+			l.addMessage(e, c)
+		}
+	case e.EventKind() == engine.TraceSync, e.EventKind() == engine.TraceTimestamp:
 	case e.EventKind() == engine.TraceSubmit:
 		t.request = request{statement: e.Statement(), key: e.Key(), value: e.Value()}
 		t.op = operation.Submitted(e)
@@ -204,6 +249,17 @@ func (l *eventLog) addTraced(e *engine.TraceView) {
 	}
 }
 
+// addMessage adds an event in which a message is sent, delivered, refused or lost.
+func (l *eventLog) addMessage(e *engine.TraceView, c cells) {
+	c[colMessage] = e.MessageType()
+	c[colValue] = e.Status()
+	c[colFrom], c[colTo] = e.Node, e.Peer
+	if e.EventKind() == engine.TraceDeliver {
+		c[colFrom], c[colTo] = e.Peer, e.Node
+	}
+	l.add(e.Seq, c)
+}
+
 // replyOps names the replies that end a transaction.
 var replyOps = map[string]string{
 	view.ReplyCommitted: "commit", view.ReplyRolledBack: "rollback", view.ReplyAborted: "abort",
@@ -211,110 +267,129 @@ var replyOps = map[string]string{
 
 // addReply adds what t's request has done, now that it has the reply e.
 func (l *eventLog) addReply(e *engine.TraceView, t *loggedTxn, c cells) {
-	add := func(op, key, value string) {
+	add := func(op, key, value string) *event {
 		c[colOp], c[colKey], c[colValue] = op, key, value
-		l.add(e.Seq, c)
+		return l.add(e.Seq, c)
 	}
+	t.replySeq = e.Seq
 	request := &t.request
 	if op := replyOps[e.ReplyType()]; op != "" {
 		add(op, "", "")
+		t.hasCommitEvent = t.hasCommitEvent || op == "commit"
 	}
 	hasSucceeded := e.ReplyType() == view.ReplyOK || e.ReplyType() == view.ReplyValue
 	d := operation.Named(request.statement)
 	result := operation.Returned(e)
 	if d.ReadsOneKey() && (hasSucceeded || operation.HasRejectedValue(e)) {
-		value := "" // the trace lacks the value that an INCR or a CPUT has read; finishReads adds it
+		value := "" // the trace lacks the value that an INCR or a CPUT has read; completeReads adds it
 		if d.Returns == operation.OldValue {
 			value = result.String()
 		}
-		t.reads[request.key] = append(t.reads[request.key], len(l.events))
-		add(t.readOp(request.key), request.key, value)
+		read := add(t.readOp(request.key), request.key, value)
+		t.reads[request.key] = append(t.reads[request.key], read)
 	}
 	if !hasSucceeded {
 		return
 	}
 	if d.Writes() {
-		// Log every write as overwritten; finishTxn relabels the last one of each key.
-		t.writes[request.key] = append(t.writes[request.key], len(l.events))
-		add("overwritten", request.key, operation.Written(t.op, result).String())
+		// Log every write as overwritten; updateTxn relabels the last one of each key.
+		write := add("overwritten", request.key, operation.Written(t.op, result).String())
+		t.writes[request.key] = append(t.writes[request.key], write)
 	}
 	switch request.statement {
 	case "SCAN":
 		t.scanSeq = e.Seq
 		add("scan", "", request.value)
 	case "SAVEPOINT":
-		t.savepoints[request.value] = len(l.events)
+		t.savepoints[request.value] = e.Seq
 	case "ROLLBACK TO":
+		isUndone := func(write *event) bool { return write.seq > t.savepoints[request.value] }
 		for key, list := range t.writes {
-			kept, _ := slices.BinarySearch(list, t.savepoints[request.value])
-			t.writes[key] = list[:kept]
+			t.writes[key] = slices.DeleteFunc(list, isUndone)
 		}
 	}
 }
 
-// finish ends the log, and completes the columns of its events.
-func (l *eventLog) finish(sess *session.Sessions) {
-	cluster := sess.Cluster()
-	l.readTrace(cluster)
-	l.recordPartition(cluster)
-	if h := cluster.History(); h != nil {
+// endSubmission must be called between the submission and its clean-up.
+func (l *eventLog) endSubmission(sess *session.Sessions) {
+	l.recordTrace(sess)
+	l.recordPartition()
+	l.names = sess.Tooling().Names()
+	l.isStale = true
+	l.update()
+}
+
+// update completes the columns of the events with what is known now. It changes the events in place, so
+// the positions of those that a task has already matched stay comparable with those of later ones.
+func (l *eventLog) update() {
+	if !l.isStale {
+		return
+	}
+	l.isStale = false
+	if h := l.cluster.History(); h != nil {
 		for i := range h.Txns {
-			if t := l.txns[phrase.Txn(h.Txns[i].ID)]; t != nil {
-				l.finishTxn(t, &h.Txns[i], cluster)
+			if t := l.txns[phrase.Txn(h.Txns[i].ID)]; t != nil && !t.isRubrics {
+				l.updateTxn(t, &h.Txns[i])
 			}
 		}
 	}
-	slices.SortStableFunc(l.events, func(a, b event) int { return cmp.Compare(a.seq, b.seq) })
-	for i := range l.events {
-		c := &l.events[i].cells
+	slices.SortStableFunc(l.events, func(a, b *event) int { return cmp.Compare(a.seq, b.seq) })
+	for i, e := range l.events {
+		c := &e.cells
 		c[colAt] = strconv.Itoa(i + 1)
 		if t := l.txns[c[colTxn]]; t != nil {
-			c[colSession] = cmp.Or(c[colSession], sess.Owner(t.id))
+			c[colSession] = cmp.Or(c[colSession], t.session)
 			c[colMode], c[colIsolation], c[colOutcome] = cmp.Or(t.mode, "autocommit"), t.level, t.outcome
 		}
 	}
 }
 
-// finishTxn adds what is known of a transaction only at the end.
-func (l *eventLog) finishTxn(t *loggedTxn, h *engine.HistoryTxn, cluster *engine.Cluster) {
+// updateTxn adds what only the history and the nodes' logs know of a transaction.
+func (l *eventLog) updateTxn(t *loggedTxn, h *engine.HistoryTxn) {
 	t.level, t.outcome = h.Level.String(), h.Answer.String()
 	if h.AsOf {
 		t.mode = "as-of"
 	}
 	for _, list := range t.writes {
-		if len(list) > 0 {
-			l.events[list[len(list)-1]].cells[colOp] = "write"
+		for i, write := range list {
+			write.cells[colOp] = "overwritten"
+			if i == len(list)-1 {
+				write.cells[colOp] = "write"
+			}
 		}
 	}
-	l.finishReads(t, h)
-	if t.unknownSeq == 0 {
-		return
-	}
+	t.completeReads(h)
 	// A commit counts even if its client was not told, and even if it is partial.
-	status, _ := cluster.Status(t.id)
-	if status.Outcome == view.OutcomeCommitted || status.Outcome == view.OutcomePartial {
+	if !t.hasCommitEvent && (t.unknownSeq != 0 || h.Answer == engine.HistoryUnknown) {
+		status, _ := l.cluster.Status(t.id)
+		if status.Outcome == view.OutcomeCommitted || status.Outcome == view.OutcomePartial {
+			t.hasCommitEvent = true
+			l.add(cmp.Or(t.unknownSeq, t.replySeq), cells{colOp: "commit", colTxn: phrase.Txn(t.id)})
+		}
+	}
+	if t.hasCommitEvent {
 		t.outcome = engine.HistoryCommitted.String()
-		l.add(t.unknownSeq, cells{colOp: "commit", colTxn: phrase.Txn(t.id)})
 	}
 }
 
-// finishReads takes the values that t's read events lack from the history, which has the reads in the same order.
-func (l *eventLog) finishReads(t *loggedTxn, h *engine.HistoryTxn) {
+// completeReads takes the values that t's read events lack from the history, which has the reads in the same order.
+func (t *loggedTxn) completeReads(h *engine.HistoryTxn) {
+	numDone := map[string]int{}
 	for _, op := range h.Ops {
-		reads := t.reads[op.Key]
+		reads := t.reads[op.Key][numDone[op.Key]:]
 		if op.Kind != engine.HistoryRead || len(reads) == 0 {
 			continue
 		}
-		value := &l.events[reads[0]].cells[colValue]
+		value := &reads[0].cells[colValue]
 		*value = cmp.Or(*value, operation.Value{Data: op.Value, Exists: !op.None}.String())
-		t.reads[op.Key] = reads[1:]
+		numDone[op.Key]++
 	}
 }
 
 // recordPartition adds an event for each pair of nodes that a partition separates.
-func (l *eventLog) recordPartition(cluster *engine.Cluster) {
-	groups, _ := cluster.Network()
-	nodes := cluster.NodeNames()
+func (l *eventLog) recordPartition() {
+	groups, _ := l.cluster.Network()
+	nodes := l.cluster.NodeNames()
 	for _, group := range groups {
 		for _, from := range nodes {
 			for _, to := range nodes {

@@ -176,7 +176,10 @@ func TestMatchingAgainstModel(t *testing.T) {
 			src += fmt.Sprintln(lines[i])
 		}
 		rubric := parse(t, src)
-		a := attempt{rubric: rubric, log: &eventLog{events: events}}
+		a := attempt{rubric: rubric, log: &eventLog{}}
+		for i := range events {
+			a.log.events = append(a.log.events, &events[i])
+		}
 		got, want := a.runTask(rubric.Tasks[0]), modelPasses(lines, events, map[string]string{})
 		if got.Passed != want {
 			t.Fatalf("seed %d: got %+v, want %v\n%s%v", seed, got, want, src, events)

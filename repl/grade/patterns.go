@@ -63,10 +63,24 @@ func (t term) holds(cell, value string) bool {
 	return isEqual
 }
 
+// asksForMessages reports whether the term can only be meant for a message. An alternative without such a term
+// sees no messages, so that NO EVENT node=n3 is not about what other nodes send.
+func (t term) asksForMessages() bool {
+	if t.column == colOp {
+		return t.relation == "=" && slices.Contains(messageOps, t.value)
+	}
+	return t.column == colMessage || t.column == colFrom || t.column == colTo
+}
+
 // pattern is an EVENT or NO EVENT. An event matches if it satisfies all terms of one alternative.
 type pattern struct {
 	isNegated    bool
 	alternatives [][]term
+}
+
+// hasTerm reports whether a term of some alternative satisfies is.
+func (p pattern) hasTerm(is func(term) bool) bool {
+	return slices.ContainsFunc(slices.Concat(p.alternatives...), is)
 }
 
 // parsePattern converts an expectation. bound has the variables that the task's earlier
@@ -115,13 +129,16 @@ func parsePattern(kind string, expect lang.Expect, bound map[string]bool) (patte
 	return p, nil
 }
 
+// nodeColumns names the columns of an event that hold a node.
+var nodeColumns = []string{"node", "from", "to"}
+
 // forNodes returns the pattern with its nodes in the case of their chosen names.
 func (p pattern) forNodes(names nodename.Table) pattern {
 	respelled := pattern{isNegated: p.isNegated}
 	for _, terms := range p.alternatives {
 		terms = slices.Clone(terms)
 		for i, t := range terms {
-			if t.column == colNode {
+			if slices.Contains(nodeColumns, columnNames[t.column]) {
 				terms[i].value = result.RespellNodes(t.value, names)
 			}
 		}
@@ -130,10 +147,11 @@ func (p pattern) forNodes(names nodename.Table) pattern {
 	return respelled
 }
 
-// checkNodes returns why an expectation of a rubric could never match, or "". Only a result shows which other
-// columns hold nodes.
-func checkNodes(expect lang.Expect, names nodename.Table) (problem string) {
-	return result.CheckNodePairs(expect, names, func(column string) bool { return strings.EqualFold(column, "node") })
+// checkNodes returns why an expectation of a rubric could never match, or "". columns are those that are
+// known to hold nodes.
+func checkNodes(expect lang.Expect, names nodename.Table, columns ...string) (problem string) {
+	holdsNodes := func(column string) bool { return slices.Contains(columns, strings.ToLower(column)) }
+	return result.CheckNodePairs(expect, names, holdsNodes)
 }
 
 // match is an event that satisfies the constant terms of an alternative.
@@ -150,20 +168,22 @@ type goal struct {
 
 // query is the search of one task.
 type query struct {
-	events     []event
-	names      nodename.Table // of the nodes in the events
 	goals      []goal
 	candidates candidates        // what the task's tables allow for each transaction variable
 	values     map[string]string // of the variables that are bound
 	steps      int
 }
 
-// add adds a pattern, and returns why the task's patterns can no longer all hold, or "".
-func (q *query) add(p pattern) (failure string) {
+// add adds a pattern, which sees only the given events. It returns why the task's patterns can no longer all
+// hold, or "".
+func (q *query) add(p pattern, events []*event) (failure string) {
 	g := goal{isNegated: p.isNegated}
 	for _, terms := range p.alternatives {
-		for i := range q.events {
-			e := &q.events[i]
+		seesMessages := slices.ContainsFunc(terms, term.asksForMessages)
+		for _, e := range events {
+			if isMessage := e.cells[colMessage] != ""; isMessage != seesMessages {
+				continue
+			}
 			fails := func(t term) bool { return !t.isVariable() && !t.holds(e.cells[t.column], t.value) }
 			if !slices.ContainsFunc(terms, fails) {
 				g.matches = append(g.matches, match{e, terms})

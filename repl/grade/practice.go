@@ -73,11 +73,10 @@ func (r *Rubric) forPrompt(config session.Config) *exercise.Exercise {
 		Assignment:   strings.Join(append(r.Assignment(), "", Instructions(r)), "\n"),
 		WithoutSetup: func(script []byte) []byte { return r.withoutSetup(config, script) },
 		Grade: func(script []byte) (*result.Table, string, error) {
-			a, err := r.start(config)
+			res, _, err := r.grade(config, "SCORE", script, session.ReadScript)
 			if err != nil {
 				return nil, "", err
 			}
-			res := a.grade("SCORE", script, session.ReadScript)
 			r.showOnPage(&res)
 			tasks, remarks := r.scoreSheet(res)
 			return tasks, remarks, nil

@@ -84,7 +84,7 @@ func TestSavedSetupIsSkipped(t *testing.T) {
 		"INCR a 1; EXISTS a; MGET a b; SCAN; INCR b 1; INCR a 1":                 true,
 		"INCR a 1; SELECT 1; TABLES; INCR b 1; INCR a 1":                         true,
 		"INCR a 1; INCR a 1; INCR b 1":                                           false,
-		"CLUSTER NODES 5; INCR a 1; INCR b 1; INCR a 1":                          false,
+		"CLUSTER NODES 5; INCR a 1; INCR b 1; INCR a 1":                          true,
 	} {
 		var saved string
 		sess, _ := session.New(saving(&saved))
@@ -95,7 +95,7 @@ func TestSavedSetupIsSkipped(t *testing.T) {
 		}
 	}
 	if got := gradeText(t, r, t.TempDir(), "INCR a 1; INCR b 1; INCR b -1"); got.Score != 1 {
-		t.Errorf("without CLUSTER, nothing is skipped: %+v", got)
+		t.Errorf("an answer that only resembles a copy: %+v", got)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"conclave/engine/protocol/nodename"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
 	"conclave/repl/result"
@@ -115,7 +116,36 @@ func ParseRubricFor(file string, src []byte, names nodename.Table) (*Rubric, err
 			return nil, err
 		}
 	}
+	if err := r.checkPrologue(); err != nil {
+		return nil, err
+	}
 	return r, nil
+}
+
+// checkPrologue refuses a CHECK that cannot cost points, because it is in no task and the first task does not begin
+// with its expectation. The web page accepts it, since a student cannot correct the rubric of a link.
+func (r *Rubric) checkPrologue() error {
+	first := r.Tasks[0].stmts[0]
+	_, isPattern := r.patterns[first.Pos.Line]
+	for i, st := range r.prologue {
+		_, isCheck := st.Node.(lang.Check)
+		isTested := i == len(r.prologue)-1 && isExpect(first) && !isPattern
+		if isCheck && !isTested && webpage.Current == nil {
+			return r.errorAt(st.Pos.Line, "this CHECK is in no task, so it cannot cost points: move it below a line `%s`",
+				taskSyntax)
+		}
+	}
+	return nil
+}
+
+// hasEventTerm reports whether some EVENT or NO EVENT has a term that satisfies is.
+func (r *Rubric) hasEventTerm(is func(term) bool) bool {
+	for _, p := range r.patterns {
+		if p.hasTerm(is) {
+			return true
+		}
+	}
+	return false
 }
 
 // taskAt returns the index of the task that contains a line, or -1 if the line precedes the first task.
@@ -132,10 +162,16 @@ func (r *Rubric) checkNodes(stmts []lang.Statement) error {
 		kind := r.kinds[st.Pos.Line]
 		if !isExpect {
 			isAfterData = lang.TreeOf(st.Node) != nil || !lang.RowOf(st.Node).Does.Has(lang.Inspects)
-		} else if kind == kindEvent || kind == kindNoEvent || !isAfterData {
-			if problem := checkNodes(expect, st.Names()); problem != "" {
-				return r.errorAt(st.Pos.Line, "%s", problem)
-			}
+			continue
+		}
+		var columns []string
+		if kind == kindEvent || kind == kindNoEvent {
+			columns = nodeColumns
+		} else if !isAfterData {
+			columns = []string{"node"} // only a result shows which other columns hold nodes
+		}
+		if problem := checkNodes(expect, st.Names(), columns...); problem != "" {
+			return r.errorAt(st.Pos.Line, "%s", problem)
 		}
 	}
 	return nil

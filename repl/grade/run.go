@@ -81,7 +81,6 @@ func clip(message string) string { return phrase.Cut(lang.Escape(message), maxMe
 // attempt is the run of one submission on its own cluster.
 type attempt struct {
 	rubric   *Rubric
-	config   session.Config
 	sess     *session.Sessions
 	readFile func(string) ([]byte, error) // the rubric's access to files, or the submission's
 	shared   sharedFiles
@@ -102,14 +101,14 @@ type lineError struct {
 
 // start prepares the run of a submission.
 func (r *Rubric) start(config session.Config) (a *attempt, err error) {
-	a = &attempt{rubric: r, config: config, shared: slices.Clone(r.allowed), lastError: map[string]int{}}
+	a = &attempt{rubric: r, shared: slices.Clone(r.allowed), lastError: map[string]int{}}
 	a.readFile = a.shared.readAndAdd
 	config.ReadFile = func(path string) ([]byte, error) { return a.readFile(path) }
 	config.WriteFile = func(string, []byte) error {
 		return errors.New("no file is written during grading")
 	}
 	if len(r.patterns) > 0 || r.listsEvents {
-		a.log = &eventLog{txns: map[string]*loggedTxn{}}
+		a.log = &eventLog{txns: map[string]*loggedTxn{}, hasMessages: r.hasEventTerm(term.asksForMessages)}
 	}
 	config.Tooling.KeepsWholeHistory = true
 	a.sess, err = r.runSetup(config, a.log)
@@ -140,22 +139,39 @@ func (r *Rubric) runSetup(config session.Config, log *eventLog) (*session.Sessio
 	return sess, nil
 }
 
-// grade runs the submission src, which reads files through readFile, and then the tasks.
+// grade grades the submission src, which reads files through readFile. If src begins with a copy of the set-up, the
+// better grade with or without that copy counts. counted is the script that has earned the grade.
+func (r *Rubric) grade(config session.Config, file string, src []byte,
+	readFile func(string) ([]byte, error)) (best Result, counted []byte, err error) {
+	for _, script := range r.variants(config, textfile.Decode(src)) {
+		a, err := r.start(config)
+		if err != nil {
+			return Result{}, nil, err
+		}
+		res := a.grade(file, script, readFile)
+		hasFewerErrors := res.Score == best.Score && res.NumErrors < best.NumErrors
+		if counted == nil || res.Score > best.Score || hasFewerErrors {
+			best, counted = res, script
+		}
+		if best.Score == r.MaxScore() && best.NumErrors == 0 {
+			break
+		}
+	}
+	return best, counted, nil
+}
+
+// grade runs one variant of a submission, and then the tasks.
 func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, error)) Result {
 	a.result.File = file
 	a.readFile = a.shared.after(readFile)
-	a.sess.Tooling().Sandbox(func() {
-		a.runSubmission(textfile.Decode(src))
+	options := session.SandboxOptions{KeepsInvariants: a.rubric.asksForInvariant()}
+	late := a.sess.Tooling().Sandbox(options, func() {
+		a.runSubmission(src)
 		if a.log != nil {
-			a.log.finish(a.sess)
-			a.log.names = a.sess.Tooling().Names()
+			a.log.endSubmission(a.sess)
 		}
 	})
-	if a.rubric.listsEvents {
-		for _, e := range a.log.events {
-			a.result.Events = append(a.result.Events, clip(e.String()))
-		}
-	}
+	a.log.recordCleanUp(a.sess, late)
 	a.readFile = session.ReadScript
 	a.sess.SetPolicy(session.KeepGoing)
 	a.runTask(Task{stmts: a.rubric.prologue}) // it earns no points, so its outcome is ignored
@@ -163,7 +179,7 @@ func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, 
 		outcome := a.runTask(t)
 		// After a blocked statement, the next task would fail with BUSY.
 		if !outcome.Passed && a.sess.Standing().Waits {
-			a.sess.Execute(lang.Statement{Node: lang.Rollback{}}, session.Place{File: a.rubric.File})
+			a.runRubricStatement(lang.Statement{Node: lang.Rollback{}})
 		}
 		a.result.Tasks = append(a.result.Tasks, outcome)
 	}
@@ -172,15 +188,27 @@ func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, 
 		a.result.Score = addPoints(a.result.Score, a.rubric.earned(a.result, i))
 	}
 	a.reportErrors()
+	if a.rubric.listsEvents {
+		a.log.update()
+		for _, e := range a.log.events {
+			a.result.Events = append(a.result.Events, clip(e.String()))
+		}
+	}
 	return a.result
 }
 
-// reportErrors puts the submission's unexpected errors into its result, which must have its score. At full marks it
-// omits those that are the outcome of a transaction, such as CONFLICT, because the tasks have required or allowed them.
+// runRubricStatement runs a statement that follows the submission, and returns its results.
+func (a *attempt) runRubricStatement(st lang.Statement) []session.Result {
+	results := a.sess.Execute(st, session.Place{File: a.rubric.File})
+	a.log.recordConsequences(a.sess, results)
+	return results
+}
+
+// reportErrors puts the submission's unexpected errors into its result. It omits those that are the outcome of a
+// transaction, such as CONFLICT, because the homework may ask for them, and the tasks judge them.
 func (a *attempt) reportErrors() {
-	hasFullMarks := a.result.Score == a.rubric.MaxScore()
 	for _, e := range a.errors {
-		if e.isExpected || (hasFullMarks && errcode.IsTransient(e.code)) {
+		if e.isExpected || errcode.IsTransient(e.code) {
 			continue
 		}
 		a.result.NumErrors++
@@ -192,7 +220,7 @@ func (a *attempt) reportErrors() {
 
 // runSubmission runs the lines of src as the prompt would.
 func (a *attempt) runSubmission(src []byte) {
-	lines := splitLines(a.rubric.withoutSetup(a.config, src))
+	lines := splitLines(src)
 	var reader input.Reader
 	a.result.IsEmpty = true
 	for numDone := 0; numDone < len(lines) && !a.sess.Quit(); {
@@ -296,10 +324,8 @@ func (a *attempt) addError(line int, code, message string) {
 func (a *attempt) runTask(t Task) TaskResult {
 	outcome := TaskResult{Passed: true}
 	checks := query{candidates: candidates{}}
-	if t.hasPatterns {
-		checks.events, checks.names = a.log.events, a.log.names
-	}
 	last := session.Result{Statement: "the previous line"}
+	mayHaveMissedEvent := false
 	for _, st := range t.stmts {
 		fail := func(reason string) {
 			if line := st.Pos.Line; reason != "" && outcome.Passed {
@@ -309,14 +335,18 @@ func (a *attempt) runTask(t Task) TaskResult {
 		}
 		if a.rubric.kinds[st.Pos.Line] != "" || variableIn(st) != "" {
 			if outcome.Passed {
-				fail(a.rubric.check(st, &checks, &last))
+				fail(a.check(t, st, &checks, &last))
+			}
+			if a.rubric.kinds[st.Pos.Line] == kindNoEvent && a.log.hasGap {
+				mayHaveMissedEvent = true
 			}
 			if _, isEvent := a.rubric.patterns[st.Pos.Line]; !isEvent {
 				a.rubricErrors.expect(last.Session)
 			}
 			continue
 		}
-		a.sess.Stream(st, session.Place{File: a.rubric.File}, func(r *session.Result) {
+		for _, result := range a.runRubricStatement(st) {
+			r := &result
 			if _, isExpectation := r.Stmt.(lang.Expect); isExpectation && r.Error != nil {
 				fail(r.Error.Message)
 			}
@@ -328,10 +358,9 @@ func (a *attempt) runTask(t Task) TaskResult {
 			if !r.Resumed && r.By == "" && !lang.RowOf(r.Stmt).Does.Has(trait.KeepsLastResult) {
 				last = *r
 			}
-		})
+		}
 	}
-	forbidsEvent := func(st lang.Statement) bool { return a.rubric.kinds[st.Pos.Line] == kindNoEvent }
-	if slices.ContainsFunc(t.stmts, forbidsEvent) && a.log.hasGap && outcome.Passed {
+	if mayHaveMissedEvent && outcome.Passed {
 		reason := verdict.Explain([]verdict.Limit{verdict.DroppedEvents{}}) + "."
 		outcome = TaskResult{Output: reason, Cause: reason}
 	}
@@ -342,13 +371,17 @@ func (a *attempt) runTask(t Task) TaskResult {
 	return outcome
 }
 
-// check evaluates an expectation that EXPECT cannot, and returns why it does not hold, or "". last
+// check evaluates an expectation of task t that EXPECT cannot, and returns why it does not hold, or "". last
 // is the result before it.
-func (r *Rubric) check(st lang.Statement, q *query, last *session.Result) (failure string) {
+func (a *attempt) check(t Task, st lang.Statement, q *query, last *session.Result) (failure string) {
+	r, log := a.rubric, a.log
+	if t.hasPatterns {
+		log.update()
+	}
 	kind, expect := r.kinds[st.Pos.Line], st.Node.(lang.Expect)
 	problem := last.CheckNodes(expect)
 	if kind == kindEvent || kind == kindNoEvent {
-		problem = checkNodes(expect, q.names)
+		problem = checkNodes(expect, log.names, nodeColumns...)
 	}
 	if problem != "" {
 		return problem
@@ -357,14 +390,14 @@ func (r *Rubric) check(st lang.Statement, q *query, last *session.Result) (failu
 	case kindNoRow:
 		failure = findRow(expect, last)
 	case kindEvent, kindNoEvent:
-		failure = q.add(r.patterns[st.Pos.Line].forNodes(q.names))
+		failure = q.add(r.patterns[st.Pos.Line].forNodes(log.names), log.events)
 	default: // a row of a table, with a variable
-		if failure = q.candidates.narrow(st, last); failure != "" || q.events == nil {
+		if failure = q.candidates.narrow(st, last); failure != "" || !t.hasPatterns {
 			return failure
 		}
 		// The transaction must also be one that the task's events allow.
 		begins := []term{{colOp, "=", "begin"}, {colTxn, "=", variableIn(st)}}
-		failure = q.add(pattern{alternatives: [][]term{begins}})
+		failure = q.add(pattern{alternatives: [][]term{begins}}, log.events)
 	}
 	if failure == "" {
 		return ""

@@ -1,6 +1,7 @@
 package grade
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -11,39 +12,108 @@ import (
 	"conclave/repl/session"
 )
 
-// SAVE writes a script that runs on its own: it starts with CLUSTER, and repeats the set-up. The
-// grader has already run the set-up, so it skips those lines of a submission.
+// The grader runs the set-up itself, but a submission can repeat it, so that the file also runs alone:
+//
+//	CLUSTER ...; the set-up      SAVE writes this first. It is always skipped.
+//	[RESET;] the set-up          The student's own copy. It may also be meant as part of the answer, as
+//	                             INCR a 1 can be, so the submission is graded with and without it.
+//	the answer
 
-// withoutSetup returns src, migrated, with an empty line for each that repeats the set-up. It skips nothing
-// unless src starts with CLUSTER and has the whole set-up, as SAVE writes it or as the rubric does.
+// variants returns src, migrated, without the set-up that SAVE has written. If the student's copy of the set-up
+// follows, it returns a second script that also lacks this copy. Both keep the line numbers of src.
+func (r *Rubric) variants(config session.Config, src []byte) [][]byte {
+	s := r.parseSubmission(config, src)
+	variants := [][]byte{s.without(s.numSaved)}
+	if s.numCopied > 0 {
+		variants = append(variants, s.without(s.numSaved+s.numCopied))
+	}
+	return variants
+}
+
+// withoutSetup returns the variant of src that SOURCE runs during the exercise. A saved run continues as it was.
+// Of any other file, it is the variant that the grader would count.
 func (r *Rubric) withoutSetup(config session.Config, src []byte) []byte {
-	src = []byte(lang.Migrate(string(src)))
-	text := splitLines(src)
-	lines := make([][]lang.Statement, len(text)) // the statements that end in each line
+	s := r.parseSubmission(config, src)
+	if s.numSaved == 0 && s.numCopied > 0 {
+		if _, counted, err := r.grade(config, "SOURCE", src, session.ReadScript); err == nil {
+			return counted
+		}
+	}
+	return s.without(s.numSaved)
+}
+
+// parsedSubmission is a submission up to its first syntax error.
+type parsedSubmission struct {
+	lines []string
+	units []input.Unit // those that have statements
+	// The first numSaved statements are the set-up that SAVE has written, and the next numCopied the student's copy.
+	numSaved, numCopied int
+}
+
+func (r *Rubric) parseSubmission(config session.Config, src []byte) parsedSubmission {
+	s := parsedSubmission{lines: strings.Split(lang.Migrate(string(src)), "\n")}
+	var stmts []lang.Statement
 	var reader input.Reader
-	reader.SetNames(config.Names)
-	started := false
-	for unit := range reader.Read(text) {
-		if len(unit.Stmts) > 0 && !started {
-			if _, started = unit.Stmts[0].Node.(lang.Cluster); !started {
-				return src
+	reader.SetNames(cmp.Or(r.Tasks[0].stmts[0].Names(), config.Names))
+	for unit := range reader.Read(s.lines) {
+		if unit.FirstError() != nil {
+			break
+		}
+		if len(unit.Stmts) > 0 {
+			unit.Stmts = slices.Clone(unit.Stmts) // the reader reuses them
+			s.units = append(s.units, unit)
+			stmts = append(stmts, unit.Stmts...)
+		}
+	}
+	setups := [][]lang.Statement{r.setup}
+	if len(stmts) > 0 && isCluster(stmts[0]) {
+		setups = [][]lang.Statement{r.savedSetup(config), r.setup}
+		for _, setup := range setups {
+			s.numSaved = cmp.Or(s.numSaved, countRepeated(stmts, setup, isIncidental))
+		}
+	}
+	isOptional := func(st lang.Statement) bool {
+		return isIncidental(st) || lang.RowOf(st.Node).Does.Has(trait.ReplacesCluster)
+	}
+	for _, setup := range setups {
+		s.numCopied = cmp.Or(s.numCopied, countRepeated(stmts[s.numSaved:], setup, isOptional))
+	}
+	return s
+}
+
+// without returns the script without its first n statements. A SET among them runs again, since it may be the
+// student's, unless SAVE has written it with the set-up, or a submission may not run it.
+func (s parsedSubmission) without(n int) []byte {
+	lines := slices.Clone(s.lines)
+	index := 0
+	for _, unit := range s.units {
+		if index >= n {
+			break
+		}
+		// SAVE writes each statement with its result.
+		isSaved := index < s.numSaved && isExpect(unit.Stmts[len(unit.Stmts)-1])
+		var kept []string
+		for _, st := range unit.Stmts {
+			_, isSet := st.Node.(lang.Set)
+			runsAgain := isSet && !isSaved && !session.IsRefusedInSandbox(st.Node)
+			if index >= n || runsAgain {
+				kept = append(kept, withSession(st))
 			}
+			index++
 		}
-		lines[unit.Last-1] = append(lines[unit.Last-1], unit.Stmts...)
+		clear(lines[unit.First-1 : unit.Last])
+		lines[unit.First-1] = strings.Join(kept, " ")
 	}
-	if !started {
-		return src
+	return []byte(strings.Join(lines, "\n"))
+}
+
+// withSession returns the text of a statement, with its session prefix and a semicolon.
+func withSession(st lang.Statement) string {
+	text := strings.TrimSuffix(st.Canonical(), ";") + ";"
+	if st.Session == "" {
+		return text
 	}
-	skipped := matchSetup(lines, r.savedSetup(config))
-	if skipped == nil {
-		skipped = matchSetup(lines, r.setup)
-	}
-	for number, isSkipped := range skipped {
-		if isSkipped {
-			text[number-1] = ""
-		}
-	}
-	return []byte(strings.Join(text, "\n"))
+	return st.Session + ": " + text
 }
 
 // savedSetup returns the script that SAVE writes right after the set-up, or nil if it cannot.
@@ -60,35 +130,49 @@ func (r *Rubric) savedSetup(config session.Config) (stmts []lang.Statement) {
 	return stmts
 }
 
-// matchSetup returns the lines that hold the statements of setup, or nil unless these come first.
-// A student who typed the set-up may have looked at the data in between.
-func matchSetup(lines [][]lang.Statement, setup []lang.Statement) map[int]bool {
-	setup = slices.DeleteFunc(slices.Clone(setup), isIncidental)
-	skipped := map[int]bool{}
-	for i, line := range lines {
-		if len(skipped) == 0 && len(line) == 0 {
-			continue // the header of SAVE tells the parser how to read the rest
+// countRepeated returns the number of statements at the start of stmts that repeat the whole of setup, or 0. Either
+// list may have further statements for which isOptional holds: a student who typed the set-up may have looked at
+// the data in between.
+func countRepeated(stmts, setup []lang.Statement, isOptional func(lang.Statement) bool) (n int) {
+	setup = slices.DeleteFunc(slices.Clone(setup), isOptional)
+	// A copy that is typed during the exercise can fail, as a second BEGIN does. The prompt then skips the rest of
+	// the line, so SAVE does not write it.
+	line, failedLine := 0, 0
+	for len(setup) > 0 {
+		if n == len(stmts) {
+			return 0
 		}
-		skipped[i+1] = true // also a comment, or a line of a statement that ends later
-		for _, st := range line {
-			_, isSet := st.Node.(lang.Set)
-			switch {
-			case len(setup) > 0 && st.Session == setup[0].Session &&
-				lang.CanonicalFor(st.Node, "") == lang.CanonicalFor(setup[0].Node, ""):
-				setup = setup[1:]
-			case !isIncidental(st) && !isQuery(st):
-				return nil
+		st, want := stmts[n], setup[0]
+		switch {
+		case st.Session == want.Session && lang.CanonicalFor(st.Node, "") == lang.CanonicalFor(want.Node, ""):
+			line = want.Pos.Line
+			setup = setup[1:]
+			n++
+		case want.Pos.Line == failedLine:
+			setup = setup[1:]
+		case isOptional(st), isQuery(st):
+			if len(expectedErrors(st)) > 0 {
+				failedLine = line
 			}
-			// SAVE puts each setting that the run changes first, with its initial value. Running
-			// every SET again leaves the values that the student had. A SET that a submission may not
-			// run can only have come from the set-up.
-			skipped[i+1] = !isSet || session.IsRefusedInSandbox(st.Node)
-		}
-		if len(setup) == 0 && len(line) > 0 {
-			return skipped
+			n++
+		default:
+			return 0
 		}
 	}
-	return nil
+	// The copy can end with expectations, and with what only a set-up may run, such as SET without.
+	for ; n < len(stmts); n++ {
+		isOwnExpectation := n > 0 && isExpect(stmts[n])
+		isSetupOnly := isOptional(stmts[n]) && session.IsRefusedInSandbox(stmts[n].Node)
+		if !isOwnExpectation && !isSetupOnly {
+			break
+		}
+	}
+	return n
+}
+
+func isCluster(st lang.Statement) bool {
+	_, is := st.Node.(lang.Cluster)
+	return is
 }
 
 // isIncidental reports whether st changes no data and no session.

@@ -55,7 +55,7 @@ func TestUnexpectedErrorAtTheEdgesOfTasks(t *testing.T) {
 		{task + "NODES => OK; CHECK SERIALIZABLE", "0/1, unexpected ANOMALY in line 3"},
 		{task + "NODES => OK; CHECK SERIALIZABLE" + task + "EXPECT ERROR ANOMALY", "2/2"},
 		{task + "# hint: Lock.\nCHECK SERIALIZABLE; NODES => OK", "in line 4 of the rubric: Lock."},
-		{"\nCHECK SERIALIZABLE" + task + "NODES => OK", "1/1, 1 warning | task 1: warning: unexpected ANOMALY in line 2"},
+		{"\nAFTER 1s CHECK SERIALIZABLE; ADVANCE 2s" + task + "NODES => OK", "1/1, 1 warning | task 1: warning: unexpected ANOMALY in line 2"},
 	} {
 		r := parse(t, "# submission"+c.rubric)
 		if got := Feedback(r, gradeText(t, r, t.TempDir(), writeSkew)); !strings.Contains(got, c.feedback) {

@@ -18,9 +18,12 @@ import (
 var clientOps = []string{"begin", "commit", "rollback", "abort", "read", "read-own", "scan", "write", "overwritten",
 	"undo", "statement", "error", "unreachable"}
 
+// messageOps has the values of the column op that a message can have.
+var messageOps = []string{"send", "deliver", "refused", "lost"}
+
 // eventOps returns all values of the column op.
 func eventOps() []string {
-	ops := slices.Concat(clientOps, engine.TraceEventNames(engine.TraceSend, engine.TraceDeliver,
+	ops := slices.Concat(clientOps, engine.TraceEventNames(
 		engine.TraceSync, engine.TraceTimestamp, engine.TraceSubmit, engine.TraceReply))
 	for _, point := range crashpoint.All() {
 		ops = append(ops, point.Name)
@@ -34,6 +37,8 @@ func vocabulary(column int, isError bool) (noun string, values []string) {
 	switch {
 	case column == colOp:
 		return "op", eventOps()
+	case column == colMessage:
+		return "message", lang.MessageKinds()
 	case column == colMode:
 		return "mode", []string{view.ModeOptimistic, view.ModePessimistic, view.ModeLocking, "as-of", "saga", "autocommit"}
 	case column == colIsolation:
@@ -62,6 +67,8 @@ func checkVocabulary(terms []term) error {
 			advice = "did you mean " + lang.Quote(nearest) + "?"
 		} else if len(values) <= maxListed {
 			advice = "use " + phrase.Or(values)
+		} else if t.column == colMessage {
+			advice = "HELP MESSAGE-KINDS lists them"
 		}
 		return fmt.Errorf("no event has the %s %s: %s", noun, lang.Quote(t.value), advice)
 	}

@@ -10,7 +10,7 @@ const taskHeader = "# submission\n# task (1 point): x\n"
 func TestMistakesInARubricAreRefused(t *testing.T) {
 	for line, want := range map[string]string{
 		"NO EVENT op=wirte":               "did you mean write?",
-		"NO EVENT op=send":                "no event has the op send",
+		"NO EVENT op=sync":                "no event has the op sync",
 		"EVENT op=read | mode!=fast":      "no event has the mode fast",
 		"NO EVENT isolation=none":         "no event has the isolation level none",
 		"NO EVENT outcome=done":           "use committed, aborted, unknown or open",
@@ -41,11 +41,11 @@ func TestReadModifyWritesReadTheirKey(t *testing.T) {
 	}
 }
 
-func TestFullMarksOmitOutcomes(t *testing.T) {
+func TestErrorsOmitOutcomes(t *testing.T) {
 	r := parse(t, taskHeader+"GET a => 1")
 	const unknown = "KILL n1 AT decision.logged\nBEGIN; PUT kim 1; PUT zoe 1; COMMIT\nRECOVER n1\n"
 	for rest, want := range map[string]int{
-		"PUT a 1": 0, "GET a => ok; PUT a 1": 0, "PUT a 2": 1, "PUT a 1\nCOMMIT": 1,
+		"PUT a 1": 0, "GET a => ok; PUT a 1": 0, "PUT a 2": 0, "PUT a 1\nCOMMIT": 1,
 	} {
 		if got := gradeText(t, r, t.TempDir(), unknown+rest); got.NumErrors != want {
 			t.Errorf("%s: %+v", rest, got)

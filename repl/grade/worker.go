@@ -131,11 +131,11 @@ func Work(config session.Config, in io.Reader, out io.Writer) error {
 
 // gradeScript grades one submission in this process.
 func (r *Rubric) gradeScript(config session.Config, script delivery, readFile func(string) ([]byte, error)) Result {
-	a, err := r.start(config)
+	result, _, err := r.grade(config, script.Path, script.Contents, readFile)
 	if err != nil {
 		return r.ungraded(script.Path, err)
 	}
-	return a.grade(script.Path, script.Contents, readFile)
+	return result
 }
 
 // unreadable returns the result of a submission that cannot be read.

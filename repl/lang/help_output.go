@@ -29,6 +29,11 @@ var outputPages = []outputPage{
 	{"COUNTERS", "Counter", "STATS", helpList("counters")},
 }
 
+// MessageKinds returns the kinds of message, as TRACE prints them. It is no part of the supported API.
+func MessageKinds() []string {
+	return namesOf(helpList("message-kinds")(), func(e helpEntry) string { return e.name })
+}
+
 // standardName returns the name of v in the literature, or "" if that is the printed name.
 func (p *outputPage) standardName(v helpEntry) string {
 	if name := protocol.MessageName(v.name); p.word == messageKindsPage && name != v.name {

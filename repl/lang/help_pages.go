@@ -20,7 +20,7 @@ var helpPages []page
 // prosePages are the pages that do not merely list other topics.
 var prosePages = []string{
 	"LINES", "PASTE", "SCRIPTS", "OVERWRITING", "SQL", "PLACEMENT", "DIALECTS", "KEYBOARD", "RECORDING",
-	"ACCESSIBILITY", "TEXTBOOK",
+	"ACCESSIBILITY", "TEXTBOOK", "EVENT",
 }
 
 func init() { // avoids an initialization cycle: helpIndex lists the pages
@@ -32,6 +32,7 @@ func init() { // avoids an initialization cycle: helpIndex lists the pages
 		{"PASTE", helpFile("paste")},
 		{"SCRIPTS", helpFile("scripts")},
 		{"OVERWRITING", helpFile("overwriting")},
+		{"EVENT", helpFile("event")},
 		{"SQL", helpFile("sql")},
 		{"SETTINGS", func() string { return helpSettings().Text() }},
 		{"POINTS", func() string { return helpPoints().Text() }},

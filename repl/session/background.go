@@ -28,6 +28,8 @@ type turnState struct {
 	timers background.Timers
 	leases leases
 	jobs   *background.Runner
+	// jobKeys maps each transaction of a job to the job's key. It is empty without KeepsWholeHistory.
+	jobKeys owners
 
 	published *service.Feed // the subscriber's feed
 }

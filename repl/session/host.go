@@ -111,9 +111,16 @@ func (h *host) BeginJobTxn(c *stmt.Client, key string, retryOf uint64) (
 	o.Node, note, _ = s.coordinatorNow(c) // if no node is up, Begin fails
 	if txn, err = s.store.Begin(o); err == nil {
 		s.recordOwner(c, txn)
+		if s.config.Tooling.KeepsWholeHistory {
+			s.jobKeys.add(txn.ID(), key)
+		}
 	}
 	return txn, note, err
 }
+
+// JobKey returns the key in which the saga or service that has begun txn keeps its state, or "" for
+// any other transaction. It needs ToolingConfig.KeepsWholeHistory.
+func (t Tooling) JobKey(txn uint64) string { return t.sessions.jobKeys.of(txn) }
 
 func (h *host) SagaReturned(run *background.SagaRun) {
 	w := h.waiting[run]

@@ -2,13 +2,21 @@ package session
 
 import (
 	"fmt"
+	"slices"
 
 	"conclave/engine"
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
+	"conclave/sql/conn"
 )
+
+// SandboxOptions adjusts the clean-up of Tooling.Sandbox. It is no part of the supported API.
+type SandboxOptions struct {
+	// KeepsInvariants means that the invariants that were declared in the sandbox stay in force.
+	KeepsInvariants bool
+}
 
 // Sandbox calls run, which executes statements whose effects are to be examined afterwards, such as
 // a student's homework. It works only on the simulated cluster.
@@ -17,21 +25,34 @@ import (
 // discard the cluster or its history, or change its rules, are refused, even in a sourced file or
 // scheduled by AFTER. Access to files is up to Config.ReadFile and Config.WriteFile.
 //
-// Afterwards, timers and armed faults are cleared, open transactions are rolled back, the settings
-// and AUTO are restored, and a new session is the current one. Crashed nodes stay down, partitions
-// stay, and so do prepared transactions, sagas and services.
-func (t Tooling) Sandbox(run func()) {
+// Afterwards, timers and armed faults are cleared, open transactions are rolled back, the settings,
+// the sessions' SQL parameters, the invariants and AUTO are restored, and a new session is the current
+// one. Crashed nodes stay down, partitions stay, and so do prepared transactions, sagas and services.
+// Sandbox returns the results of the waiting statements and services that this clean-up lets finish.
+func (t Tooling) Sandbox(options SandboxOptions, run func()) (late []Result) {
 	s := t.sessions
 	before, auto, policy := s.settings, s.cluster.Auto(), s.SetPolicy(Prompt)
+	parameters := map[string]conn.Parameters{}
+	for _, c := range s.clients.all {
+		parameters[c.Name] = c.conn.Parameters()
+	}
+	s.script.setupInvariants = s.invariantNames()
 	s.script.sandboxed = true
 	run()
 	s.script.sandboxed = false
 	s.quit = false
 	s.play = playState{}
+	if !options.KeepsInvariants {
+		s.removeInvariantsExcept(s.script.setupInvariants)
+	}
 
 	execute := func(stmts ...lang.Stmt) {
 		for _, st := range stmts {
-			s.Stream(lang.Statement{Node: st}, Place{File: "-"}, func(*Result) {})
+			s.Stream(lang.Statement{Node: st}, Place{File: "-"}, func(r *Result) {
+				if r.Resumed || isBackground(r) {
+					late = append(late, *r)
+				}
+			})
 		}
 	}
 	execute(lang.Use{Session: s.clients.unusedName("grader")}, lang.AfterClear{}, lang.BreakClear{},
@@ -39,12 +60,14 @@ func (t Tooling) Sandbox(run func()) {
 	s.cluster.ClearLinkFaults()
 	s.cancelWaiting()
 	for _, node := range s.cluster.NodeNames() {
+		_ = s.cluster.Tooling().SetNoVote(node, false) // the node exists
 		if summary, _ := s.cluster.NodeSummary(node, engine.SummaryLimits{}); summary.Disk != "" {
 			_ = s.cluster.Disk(node, engine.DiskOK) // the node exists
 		}
 	}
 	for _, c := range s.clients.all {
 		s.rollbackAtEnd(c)
+		c.conn.RestoreParameters(parameters[c.Name])
 	}
 	execute(lang.Auto{On: true}, lang.Run{})
 	for _, st := range settings.Diff(s.settings, before) {
@@ -57,6 +80,22 @@ func (t Tooling) Sandbox(run func()) {
 	}
 	s.clients.current.last = nil
 	s.SetPolicy(policy)
+	return late
+}
+
+func (s *Sessions) invariantNames() (names []string) {
+	for _, v := range s.cluster.Tooling().Invariants() {
+		names = append(names, v.Name)
+	}
+	return names
+}
+
+func (s *Sessions) removeInvariantsExcept(kept []string) {
+	for _, name := range s.invariantNames() {
+		if !slices.Contains(kept, name) {
+			s.cluster.Tooling().RemoveInvariant(name)
+		}
+	}
 }
 
 // cancelWaiting cancels the blocked statements, and then rolls back the transactions of the clients

@@ -50,6 +50,9 @@ type Failure struct {
 // script tracks the failures of the running script. An error is first open: an EXPECT may still
 // match it. It is confirmed as a failure when its session runs another statement, or ends.
 type script struct {
+	// setupInvariants names the invariants that were in force when Sandbox began.
+	setupInvariants []string
+
 	depth          int // nesting depth of SOURCE
 	failures       []Failure
 	sandboxed      bool   // Sandbox is running

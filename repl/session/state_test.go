@@ -31,7 +31,7 @@ func TestSandboxLeavesNothingBehind(t *testing.T) {
 		t.Run(submission, func(t *testing.T) {
 			s := newOnEngine(t, Config{})
 			exec(t, s, "SET isolation serializable; PUT k 1")
-			s.Tooling().Sandbox(func() { exec(t, s, submission) })
+			s.Tooling().Sandbox(SandboxOptions{}, func() { exec(t, s, submission) })
 			if s.Quit() {
 				t.Error("QUIT has outlasted the sandbox")
 			}
@@ -137,7 +137,7 @@ func TestPrepareWithOverlongNameLeavesTransactionOpen(t *testing.T) {
 func TestSandboxFinishesItsEventsAndRestoresAutoAndThePolicy(t *testing.T) {
 	s := newOnEngine(t, Config{Policy: Stop})
 	exec(t, s, "AUTO OFF")
-	s.Tooling().Sandbox(func() { exec(t, s, "a: COMMIT; b: COMMIT; AUTO ON; BREAK decision.logged; MSET a 1 z 1") })
+	s.Tooling().Sandbox(SandboxOptions{}, func() { exec(t, s, "a: COMMIT; b: COMMIT; AUTO ON; BREAK decision.logged; MSET a 1 z 1") })
 	got := row(s.cluster.Auto(), s.config.Policy, s.Keys("", 9), len(s.Pending()), s.clients.current.last == nil)
 	if want := row(false, Stop, "[a z]", 0, true); got != want {
 		t.Errorf("got %s, want %s", got, want)
