@@ -109,8 +109,7 @@ func (s *store) setURL(url string) error {
 // recordFailure sets the exit code for err: a failure if the server is unavailable, and a usage
 // error otherwise.
 func (s *store) recordFailure(err error) error {
-	var engineErr *engine.Error
-	if errors.As(err, &engineErr) {
+	if engineErr, ok := errors.AsType[*engine.Error](err); ok {
 		s.code = exitFailed
 		return errors.New("UNAVAILABLE: " + engineErr.Message)
 	} else if err != nil {

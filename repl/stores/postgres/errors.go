@@ -39,8 +39,7 @@ var advice = map[string]string{
 
 // sqlState returns the SQLSTATE of a server error, or "" for any other error.
 func sqlState(err error) string {
-	var server *pgconn.PgError
-	if errors.As(err, &server) {
+	if server, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return server.Code
 	}
 	return ""

@@ -117,7 +117,7 @@ func (t *txn) recordBatch(keys []string, rows []driver.Row, at driver.Snapshot) 
 		if len(rows) > 0 && rows[0].Key == key {
 			n = 1
 		}
-		t.record(step{Query: driver.Query{From: key}, rows: rows[:n:n], at: at})
+		t.record(step{From: key, rows: rows[:n:n], at: at})
 		rows = rows[n:]
 	}
 }
@@ -132,7 +132,7 @@ func (t *txn) write(ctx context.Context, w driver.Write) error {
 	}
 	wrote, err := t.backend.Write(ctx, w)
 	if wrote && err == nil {
-		t.record(step{Query: driver.Query{From: w.Key}, writes: true, value: w.Value})
+		t.record(step{From: w.Key, writes: true, value: w.Value})
 	}
 	return err
 }

@@ -153,8 +153,7 @@ func (s *Server) Status(id uint64) (engine.StatusView, error) {
 	if t == nil {
 		return view, nil
 	}
-	var why *engine.Error
-	if errors.As(s.interruptible(t.resolve), &why) {
+	if why, ok := errors.AsType[*engine.Error](s.interruptible(t.resolve)); ok {
 		view.Records = []engine.NodeRecord{{Node: s.Name(), Record: why.Message}}
 	}
 	s.mu.Lock()
@@ -229,7 +228,7 @@ func (s *Server) openBackend(id uint64) driver.Txn {
 func (s *Server) readUnrecorded(ctx context.Context, session string,
 	queries ...driver.Query) (all []driver.Row, err error) {
 	t, err := s.db.Begin(ctx, driver.Options{
-		TxnOptions: engine.TxnOptions{ReadOnly: true}, Session: session,
+		ReadOnly: true, Session: session,
 		IsPointRead: len(queries) == 1 && !queries[0].Range,
 	})
 	if err != nil {
