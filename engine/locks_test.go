@@ -104,8 +104,7 @@ func TestLockTakesParent(t *testing.T) {
 			}
 			doAsServer(other, Op{Kind: OpCommit})
 			if ticket != nil {
-				result := ticket.Result()
-				got = &result
+				got = new(ticket.Result())
 			}
 			text := fmt.Sprint(got.Pairs)
 			if e, is := got.Err.(*Error); is && e.Kind == ErrLocked {

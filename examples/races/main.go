@@ -66,9 +66,8 @@ func inTxn(db *sql.DB, level sql.IsolationLevel, body func(*sql.Tx) error) error
 // retry calls f again, a few times, while it fails with a SQLSTATE that isTransient accepts.
 func retry(isTransient func(state string) bool, f func() error) (err error) {
 	for range 5 {
-		var failure *pgconn.PgError
 		err = f()
-		if !errors.As(err, &failure) || !isTransient(failure.Code) {
+		if failure, ok := errors.AsType[*pgconn.PgError](err); !ok || !isTransient(failure.Code) {
 			break
 		}
 	}

@@ -137,8 +137,7 @@ func brokenPipe(ts *testscript.TestScript, _ bool, args []string) {
 	cmd.Stdout, cmd.Stderr = w, &stderr
 	err = cmd.Run()
 	w.Close()
-	var failed *exec.ExitError
-	if !errors.As(err, &failed) || failed.ExitCode() != 141 || stderr.Len() > 0 {
+	if failed, ok := errors.AsType[*exec.ExitError](err); !ok || failed.ExitCode() != 141 || stderr.Len() > 0 {
 		ts.Fatalf("%v, %q", err, stderr.String())
 	}
 }

@@ -69,8 +69,7 @@ func drawFeaturesWithoutRule(p *plan, r *rand.Rand) {
 	}
 	set := func(name, value string) {
 		remove(name + " ")
-		f := settingFeature(name, value)
-		drawn = append(drawn, &f)
+		drawn = append(drawn, new(settingFeature(name, value)))
 	}
 	remove("data folder") // it refuses the setting
 	set("without", rule.Name)

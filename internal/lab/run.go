@@ -65,7 +65,7 @@ func (opts *options) check(o *repl.Options, words []string) int {
 		run = r.gradeClass
 	}
 	code := run(ctx)
-	if early := exitCode(0); errors.As(context.Cause(ctx), &early) {
+	if early, ok := errors.AsType[exitCode](context.Cause(ctx)); ok {
 		return int(early)
 	}
 	return code

@@ -73,7 +73,7 @@ func runScript(name string, script session.Script, config session.Config, stop f
 	})
 	if err != nil {
 		r.excluded = err.Error()
-		if engineErr := (*engine.Error)(nil); errors.As(err, &engineErr) {
+		if engineErr, ok := errors.AsType[*engine.Error](err); ok {
 			r.excluded = engineErr.Message
 		}
 		return r

@@ -41,9 +41,8 @@ scan for update skip locked limit 1 = SCAN LIMIT 1 FOR UPDATE SKIP LOCKED
 scan for for update = SCAN for FOR UPDATE
 scan for 'update' = SCAN "for" "update"
 schedule R1[x]; W₂(y),r_3( z )->c1a2 to 'a b.svg' # why = SCHEDULE r1(x) w2(y) r3(z) c1 a2 TO "a b.svg"`) {
-		i := strings.LastIndex(line, " = ")
-		typed, want := line[:i], strings.TrimSpace(line[i+3:])
-		if got := describeLine(typed); got != want {
+		typed, want, _ := strings.CutLast(line, " = ")
+		if got := describeLine(typed); got != strings.TrimSpace(want) {
 			t.Errorf("%s is %s, want %s", typed, got, want)
 			continue
 		}

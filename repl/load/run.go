@@ -168,8 +168,7 @@ func (r *Run) End() *Report {
 		}
 	}
 	r.addCosts()
-	report := r.Report
-	return &report
+	return new(r.Report)
 }
 
 // currentSlice returns the current slice.

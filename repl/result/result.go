@@ -211,8 +211,7 @@ type Error struct {
 
 // DiagnosisOf returns the diagnosis of a statement's error or of the engine's. It is zero if there is none.
 func DiagnosisOf(err error) repair.Diagnosis {
-	var e *Error
-	if errors.As(err, &e) && e.Diagnosis != nil {
+	if e, ok := errors.AsType[*Error](err); ok && e.Diagnosis != nil {
 		return *e.Diagnosis
 	}
 	return view.DiagnosisOf(err)

@@ -42,8 +42,7 @@ func (s *Sessions) Mark() Mark {
 		last := c.shareLast()
 		// A resumed result is stored in its wait, which restoring a memory snapshot may overwrite.
 		if last != nil && last.Resumed {
-			own := *last
-			last = &own
+			last = new(*last)
 		}
 		m.clients = append(m.clients, clientMark{c.Name, last, c.lastEntry, slices.Clone(c.openErrors)})
 	}

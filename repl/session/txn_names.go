@@ -56,8 +56,7 @@ func usesSessionNames(r *Result) bool {
 // errorFor converts the error of a statement. That of a step of PLAY names transactions as the schedule does.
 func errorFor(s *Sessions, r *Result, cause error) *Error {
 	err := errs.From(cause)
-	var engineErr *engine.Error
-	if isPlayedStep(r) && errors.As(cause, &engineErr) {
+	if engineErr, ok := errors.AsType[*engine.Error](cause); ok && isPlayedStep(r) {
 		err.Message = engineErr.MessageNamed(s.displayName)
 	}
 	return err

@@ -27,7 +27,7 @@ func TestRegexpAgainstPostgres(t *testing.T) {
 		var want string
 		err := db.QueryRow(t.Context(), `SELECT regexp_replace($1::text COLLATE "C.utf8", $2, $3, $4)`,
 			c.text, c.pattern, c.replacement, c.flags).Scan(&want)
-		if failure := new(pgconn.PgError); errors.As(err, &failure) {
+		if failure, ok := errors.AsType[*pgconn.PgError](err); ok {
 			want = failure.Code
 		} else if err != nil {
 			t.Fatal(err)

@@ -77,8 +77,7 @@ func (r *Executor) takeParentLock(err error) bool {
 	t := r.parent
 	r.parent = nil
 	if err != nil {
-		var e *engine.Error
-		if !errors.As(err, &e) || e.Kind != engine.ErrLocked || e.Key != t.Name {
+		if e, ok := errors.AsType[*engine.Error](err); !ok || e.Kind != engine.ErrLocked || e.Key != t.Name {
 			return true
 		}
 	} else {

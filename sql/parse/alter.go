@@ -27,8 +27,7 @@ func (p *parser) restart(a *Action) {
 	p.require("RESTART")
 	a.Kind = ActionRestart
 	if p.acceptSilently("WITH") || p.tok.class == Number {
-		n := p.integer("a number")
-		a.RestartAt = &n
+		a.RestartAt = new(p.integer("a number"))
 	}
 }
 
@@ -69,8 +68,7 @@ func (p *parser) alter(st *Statement) {
 			if !p.constraint(&a.Constraints, nil) {
 				p.acceptSilently("COLUMN")
 				a.If = p.acceptPhrase("IF", "NOT", "EXISTS")
-				f := p.field(&a.Constraints)
-				a.Field = &f
+				a.Field = new(p.field(&a.Constraints))
 			}
 		case p.accept("DROP"):
 			a.Kind = ActionDropConstraint

@@ -87,8 +87,7 @@ func (p *parser) sequence(identity string) *Sequence {
 		p.require(")")
 	}
 	if p.isStored && o.Start == nil { // such a column starts at 1, also if it descends
-		one := int64(1)
-		o.Start = &one
+		o.Start = new(int64(1))
 	}
 	s := o.NewSequence(identity)
 	if o.Kind != nil {
@@ -129,8 +128,7 @@ func (p *parser) sequenceOptions(o *SequenceOptions) {
 func (p *parser) sequenceOption(o *SequenceOptions) bool {
 	number := func(noise string) *int64 {
 		p.acceptSilently(noise)
-		n := p.integer("a number")
-		return &n
+		return new(p.integer("a number"))
 	}
 	yes, no := true, false
 	switch {
@@ -158,8 +156,7 @@ func (p *parser) sequenceOption(o *SequenceOptions) bool {
 	case p.acceptPhrase("NO", "MAXVALUE"):
 		o.NoMax = true
 	case p.acceptSilently("AS"):
-		t := p.typeName()
-		o.Type = &t
+		o.Type = new(p.typeName())
 	case p.acceptSilently("RESTART"):
 		o.Restarts = true
 		if p.peekAny("WITH", "-") || p.tok.class == Number {
@@ -181,8 +178,7 @@ func (p *parser) sequenceOption(o *SequenceOptions) bool {
 	case p.isStored && p.acceptSilently("OFFSET"):
 		o.Offset = p.integer("a number")
 	case p.isStored && p.acceptSilently("TYPE"):
-		t := p.typeName()
-		o.Kind = &t
+		o.Kind = new(p.typeName())
 	case p.isStored && p.acceptPhrase("WHILE", string(WhileUsed)):
 		o.Lifetime = WhileUsed
 	case p.isStored && p.acceptPhrase("WHILE", string(WhileOwned)):

@@ -48,8 +48,7 @@ func (c *Coordinator) DecodeState(d *codec.Decoder) {
 	c.retransmitTimer.Running = d.Bool()
 	c.backoff = base.Time(d.Uint())
 	if d.Bool() {
-		refusal := msg.DecodeReason(d)
-		c.refusal = &refusal
+		c.refusal = new(msg.DecodeReason(d))
 	}
 	v := protocol.ID(d.Byte())
 	if v >= numVariants || v != namedVariant && len(c.Parts) == 0 {

@@ -74,8 +74,7 @@ func sampleCoordinators() (all []*Coordinator) {
 		c.Receive(m, l)
 	})
 	add(begin(txn.Options{Pessimistic: true}, l), func(c *Coordinator) {
-		value := "1"
-		c.Do(&txn.Op{Kind: view.OpCPut, Key: "a", New: &value}, l)
+		c.Do(&txn.Op{Kind: view.OpCPut, Key: "a", New: new("1")}, l)
 		m := &msg.Waiting{Seq: 1, Key: "a", Holders: []msg.Holder{{Txn: 3}}, Confirmed: true}
 		m.Header = *l.Effects[len(l.Effects)-2].Msg.Head()
 		c.Receive(m, l)

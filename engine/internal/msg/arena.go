@@ -54,20 +54,15 @@ func (a *Arena) Detach() { *a = Arena{} }
 func Retain(m Message) Message {
 	switch m := m.(type) {
 	case *Read:
-		return clone(m)
+		return new(*m)
 	case *Scan:
-		return clone(m)
+		return new(*m)
 	case *Lock:
-		return clone(m)
+		return new(*m)
 	case *Prepare:
-		return clone(m)
+		return new(*m)
 	case *OnePhase:
-		return clone(m)
+		return new(*m)
 	}
 	return m // other messages are never queued
-}
-
-func clone[T any](m *T) *T {
-	c := *m
-	return &c
 }

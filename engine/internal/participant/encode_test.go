@@ -53,8 +53,8 @@ func TestEveryFieldIsAccountedFor(t *testing.T) {
 		{round{}, []string{"step", "deferring", "commitTS", "onlyPrepared"}},
 	} {
 		var fields []string
-		for i := range reflect.TypeOf(s.of).NumField() {
-			fields = append(fields, reflect.TypeOf(s.of).Field(i).Name)
+		for field := range reflect.TypeOf(s.of).Fields() {
+			fields = append(fields, field.Name)
 		}
 		if !slices.Equal(fields, s.fields) {
 			t.Errorf("%T has the fields\n%q, but the encoding was written for\n%q", s.of, fields, s.fields)

@@ -46,8 +46,7 @@ func (t *Txn) handleWaiting(m *msg.Waiting, out *effect.List) {
 	if m.Confirmed && len(m.Holders) > 0 {
 		wait := Wait{Key: m.Key, Holder: m.Holders[0].Txn, InDoubt: m.InDoubt, UntilTTL: m.UntilTTL}
 		if r.reported == nil || *r.reported != wait {
-			reported := wait // only this copy is allocated
-			r.reported = &reported
+			r.reported = new(wait)
 			t.Wait = wait
 			t.startLockTimer(out)
 			out.ReportWait(t.ID)

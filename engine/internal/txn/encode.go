@@ -252,8 +252,7 @@ func (r *Request) decode(d *codec.Decoder) {
 	r.voteTimer.Running, r.resendTimer.Running = d.Bool(), d.Bool()
 	r.waitID = d.Uint()
 	if d.Bool() {
-		reported := decodeWait(d)
-		r.reported = &reported
+		r.reported = new(decodeWait(d))
 	}
 }
 
@@ -381,8 +380,7 @@ func decodeOptional(d *codec.Decoder) *string {
 	if !d.Bool() {
 		return nil
 	}
-	s := d.String()
-	return &s
+	return new(d.String())
 }
 
 // decodeInt reads a non-negative int.

@@ -36,8 +36,7 @@ func FuzzOpen(tf *testing.F) {
 		Inspect(disk).Tail(100)
 		l, rec, err := Open(disk)
 		if err != nil {
-			var corrupt *CorruptError
-			if !errors.As(err, &corrupt) || !maps.Equal(before, contents(disk)) {
+			if _, ok := errors.AsType[*CorruptError](err); !ok || !maps.Equal(before, contents(disk)) {
 				t.Fatalf("%v, and the disk was changed", err)
 			}
 			return

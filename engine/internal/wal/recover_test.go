@@ -214,9 +214,8 @@ func TestOpenWithMissingFiles(t *testing.T) {
 		disk := n.disk.Clone()
 		damage(disk)
 		before := contents(disk)
-		var corrupt *CorruptError
 		_, _, err := Open(disk)
-		if !errors.As(err, &corrupt) || !maps.Equal(before, contents(disk)) {
+		if _, ok := errors.AsType[*CorruptError](err); !ok || !maps.Equal(before, contents(disk)) {
 			t.Errorf("without %s: %v", what, err)
 		}
 	}

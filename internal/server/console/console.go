@@ -140,8 +140,7 @@ func (c *console) adoptCluster() {
 
 // publishNames gives the names of the nodes to the parsers of the connections.
 func (c *console) publishNames() {
-	names := c.names()
-	c.language.names.Store(&names)
+	c.language.names.Store(new(c.names()))
 }
 
 func (c *console) names() nodename.Table { return c.sessions.Tooling().Names() }

@@ -118,8 +118,7 @@ func (s *connSession) SetWaiting(statement string, ticket *engine.Ticket) {
 }
 
 func (s *connSession) ShowAnswer(statement string, answer *exec.Answer, err *sqlerr.Error, keep bool) {
-	became := answer.Became
-	r := &session.Result{Statement: statement, Stmt: lang.Select{}, Became: &became, HasValue: true}
+	r := &session.Result{Statement: statement, Stmt: lang.Select{}, Became: new(answer.Became), HasValue: true}
 	count, verb := answer.Count, exec.VerbOf(answer)
 	if verb == "" {
 		count, verb, r.HasValue = len(answer.Rows), "returned", answer.Columns != nil

@@ -267,7 +267,7 @@ func (c *Conn) clientError(err error) *sqlerr.Error {
 		return e
 	}
 	e := &sqlerr.Error{Code: errcode.Of(err)}
-	if engineErr := (*engine.Error)(nil); errors.As(err, &engineErr) {
+	if engineErr, ok := errors.AsType[*engine.Error](err); ok {
 		e.What = view.DiagnosisOf(err).Symptom(engineErr.Message)
 		e.State = sqlerr.DiskState(engineErr)
 	} else {

@@ -91,7 +91,7 @@ func query(c *pgconn.PgConn, text string) (a answer) {
 		}
 		err = results.Close()
 	}
-	if pgErr := (*pgconn.PgError)(nil); errors.As(err, &pgErr) {
+	if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return answer{state: pgErr.Code}
 	} else if err != nil {
 		return answer{state: err.Error()}

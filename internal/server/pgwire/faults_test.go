@@ -239,8 +239,7 @@ func TestMissingFeatureNamesUpstream(t *testing.T) {
 		"COPY (DELETE FROM accounts) TO STDOUT": false,
 	} {
 		_, err := c.Exec(c.ctx, sql)
-		var e *pgconn.PgError
-		if !errors.As(err, &e) || e.Code != "0A000" ||
+		if e, ok := errors.AsType[*pgconn.PgError](err); !ok || e.Code != "0A000" ||
 			strings.Contains(e.Hint, "--upstream") != isMissing {
 			t.Errorf("%s: %#v", sql, err)
 		}

@@ -117,7 +117,7 @@ func TestPostgresLogin(t *testing.T) {
 	logIn := func(upstream, user string) (*pgconn.PgConn, string) {
 		_, address := startProxy(t, upstream)
 		conn, err := pgconn.Connect(t.Context(), "postgres://"+user+"@"+address+"/template1")
-		if failure := new(pgconn.PgError); errors.As(err, &failure) {
+		if failure, ok := errors.AsType[*pgconn.PgError](err); ok {
 			return nil, failure.Code
 		} else if err != nil {
 			t.Fatal(err)

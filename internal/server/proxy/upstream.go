@@ -112,8 +112,7 @@ func (h *host) checkAttrs(ctx context.Context) (isPreferred bool, err error) {
 		return mismatch
 	}
 	conn, err := pgconn.ConnectConfig(ctx, config)
-	var failure *pgconn.PgError
-	if errors.As(err, &failure) && failure.Code == sqlerr.InvalidCatalogName {
+	if failure, ok := errors.AsType[*pgconn.PgError](err); ok && failure.Code == sqlerr.InvalidCatalogName {
 		config.Database = "postgres"
 		conn, err = pgconn.ConnectConfig(ctx, config)
 	}

@@ -34,8 +34,7 @@ func openFile(name string, read func(path string) ([]byte, error)) (*Lesson, err
 	if err != nil {
 		return nil, fmt.Errorf("cannot read %s: %w", name, paths.Cause(err))
 	}
-	l := Of(name, src)
-	return &l, nil
+	return new(Of(name, src)), nil
 }
 
 // examples is the directory of the scripts that are built in but are not part of the course.
@@ -53,6 +52,5 @@ func example(files fs.FS, name string) *Lesson {
 	if err != nil {
 		return nil
 	}
-	l := Of(strings.ToLower(file), src)
-	return &l
+	return new(Of(strings.ToLower(file), src))
 }

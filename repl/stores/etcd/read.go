@@ -37,8 +37,7 @@ func decode(stored []byte) *string {
 	if string(stored) == tombstone {
 		return nil
 	}
-	value := strings.TrimPrefix(string(stored), "\x00")
-	return &value
+	return new(strings.TrimPrefix(string(stored), "\x00"))
 }
 
 // version is a user key as written at one revision. A nil value is a tombstone.
@@ -186,7 +185,7 @@ func (d *db) doWithRetry(ctx context.Context, op clientv3.Op) (clientv3.OpRespon
 // any other error the request may have been applied (learning/api_guarantees).
 func isRejected(err error) bool {
 	code := status.Code(err)
-	if server := (rpctypes.EtcdError{}); errors.As(err, &server) {
+	if server, ok := errors.AsType[rpctypes.EtcdError](err); ok {
 		code = server.Code()
 	}
 	switch code {

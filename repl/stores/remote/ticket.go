@@ -53,8 +53,7 @@ func copyOf(value *string) *string {
 	if value == nil {
 		return nil
 	}
-	own := *value
-	return &own
+	return new(*value)
 }
 
 func (t *txn) Submit(op engine.Op) session.Ticket { return t.server.submit(t, op, t.run) }

@@ -71,8 +71,7 @@ var Enable = sync.OnceValue(func() bool {
 	}
 	// The poller reports each increment of the counter, so that need never be read.
 	go completions.Read(func(uintptr) bool { return q.collect() })
-	fdatasync := q.fdatasync
-	submit.Store(&fdatasync)
+	submit.Store(new(q.fdatasync))
 	return true
 })
 

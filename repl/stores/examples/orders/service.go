@@ -174,9 +174,8 @@ func (s *service) relay(ctx context.Context) error {
 // includes 40003, after which the transaction may have committed, so body must be idempotent.
 func (s *service) transact(ctx context.Context, body func(pgx.Tx) error) error {
 	for {
-		var failure *pgconn.PgError
 		err := pgx.BeginFunc(ctx, s.db, body)
-		if !errors.As(err, &failure) || !strings.HasPrefix(failure.Code, "40") {
+		if failure, ok := errors.AsType[*pgconn.PgError](err); !ok || !strings.HasPrefix(failure.Code, "40") {
 			return err
 		}
 	}

@@ -138,8 +138,8 @@ func (m *commit) End(err error) error {
 
 // isConflictOnRecord reports whether err is a conflict on one of the keys that record t.
 func (t *transaction) isConflictOnRecord(err error) bool {
-	var e *engine.Error
-	if !errors.As(err, &e) || e.Kind != engine.ErrConflict {
+	e, ok := errors.AsType[*engine.Error](err)
+	if !ok || e.Kind != engine.ErrConflict {
 		return false
 	}
 	return e.Key == t.decisionKey || e.Key == t.participantsKey
@@ -153,7 +153,7 @@ func (m *commit) names() []string {
 // message returns the text of an error for use inside a sentence.
 func message(err error) string {
 	text := fmt.Sprint(err)
-	if e := (*engine.Error)(nil); errors.As(err, &e) {
+	if e, ok := errors.AsType[*engine.Error](err); ok {
 		text = e.Message
 	}
 	return strings.TrimSuffix(text, ".")
