@@ -136,6 +136,7 @@
 // larger. Here a timer fires only if the reply that it waits for was lost or its sender is
 // unreachable; package node has the condition for each timer. A blocked terminal state is then
 // given a virtual minute with all timers enabled, so a wait that a timer would end is not reported.
+// A state in which the timers only repeat what has failed is terminal too (retries.go).
 //
 // # Invariants
 //

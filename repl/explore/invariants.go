@@ -32,7 +32,8 @@ func (w *worker) checkState() string {
 	return ""
 }
 
-// terminal is a terminal state: one in which only a fault could cause another transition.
+// terminal is a terminal state: one in which only a fault could cause another transition, apart from retries that
+// change nothing (retries.go).
 type terminal struct {
 	state   int32
 	blocked bool
@@ -108,29 +109,29 @@ func (run *runner) outcome() (o outcome) {
 }
 
 // addTerminal records a terminal state and its outcome.
-func (s *search) addTerminal(i int32, exp *expansion) {
-	key := fmt.Sprintf("%q", exp.terminal.outcome)
+func (s *search) addTerminal(i int32, res *terminalResult) {
+	key := fmt.Sprintf("%q", res.outcome)
 	if _, known := s.outcomes[key]; !known {
-		s.outcomes[key] = exp.terminal.outcome
-		s.addUnanswered(i, exp.terminal.outcome)
+		s.outcomes[key] = res.outcome
+		s.addUnanswered(i, res.outcome)
 	}
-	if isWorse(exp.terminal.limits, s.terminalLimits) {
-		s.terminalLimits = exp.terminal.limits
+	if isWorse(res.limits, s.terminalLimits) {
+		s.terminalLimits = res.limits
 	}
-	s.unfinished.merge(exp.terminal.unfinished)
-	s.terminals = append(s.terminals, terminal{i, exp.terminal.blocked})
-	if exp.terminal.blocked {
+	s.unfinished.merge(res.unfinished)
+	s.terminals = append(s.terminals, terminal{i, res.blocked})
+	if res.blocked {
 		s.reach(goal{isBlocked: true}, witness{state: i})
 		if s.numBlocked == 0 {
 			s.firstBlocked = s.newExample(goal{isBlocked: true}, witness{state: i})
 		}
 		s.numBlocked++
 	}
-	if c := exp.terminal.combination; c != nil {
+	if c := res.combination; c != nil {
 		s.addCombination(c, witness{state: i})
 	}
-	if exp.terminal.violation != "" {
-		s.violation, s.violatingState = exp.terminal.violation, i
+	if res.violation != "" {
+		s.violation, s.violatingState = res.violation, i
 	}
 }
 

@@ -49,6 +49,9 @@ func (s *search) run() {
 		s.round(s.expansions[:n], max(1, min(jobs, n/share)))
 		s.mergeExpansions(n)
 	}
+	if !s.isDone() {
+		s.addEndlessRetries()
+	}
 }
 
 // mergeExpansions merges the expansions of the next n states, stopping at the first that is

@@ -77,6 +77,7 @@ type search struct {
 	states    []state
 	edges     []edge
 	terminals []terminal
+	idle      []int32 // the states in which only a timer or a fault is enabled (retries.go)
 	workers   []*worker
 
 	expanded    int          // number of states expanded and merged
@@ -108,7 +109,10 @@ type search struct {
 	needsProbes    bool // deadlock probes were skipped, but one may find a cycle
 }
 
-type edge struct{ from, to int32 }
+type edge struct {
+	from, to int32
+	isFault  bool // see transition.isFault
+}
 
 // Run model-checks the program.
 func (p *Program) Run(o Options) (*Report, error) {
@@ -217,7 +221,9 @@ func (s *search) isOutOfStates() bool { return len(s.states)+s.previews.numState
 // depend on which worker made the expansion.
 func (s *search) add(from int32, exp *expansion) {
 	if exp.terminal != nil {
-		s.addTerminal(from, exp)
+		s.addTerminal(from, exp.terminal)
+	} else if exp.isIdle {
+		s.idle = append(s.idle, from)
 	}
 	for i := range exp.successors {
 		if s.isDone() {
@@ -268,7 +274,7 @@ func (s *search) addSuccessor(from int32, succ *successor) {
 		s.violation, s.violatingState = succ.violation, to
 	}
 	if from >= 0 {
-		s.edges = append(s.edges, edge{from, to})
+		s.edges = append(s.edges, edge{from, to, succ.by.isFault()})
 	}
 }
 

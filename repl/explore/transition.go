@@ -28,6 +28,16 @@ type transition struct {
 // runStatement is the kind of transition in which a session runs its next statement.
 const runStatement engine.TransitionKind = 0
 
+// isFault reports whether a run may never take the transition: it is a crash, a recovery, or the loss or
+// duplication of a message.
+func (tr transition) isFault() bool {
+	switch tr.kind {
+	case engine.TransitionDrop, engine.TransitionDup, engine.TransitionRecover:
+		return true
+	}
+	return tr.crashes()
+}
+
 var pointNames = lang.Points()
 
 // crashSite packs a node, a crash point and its occurrence number.

@@ -33,6 +33,7 @@ type savepoint struct {
 // expansion holds the successors of a state.
 type expansion struct {
 	terminal   *terminalResult // non-nil for a terminal state
+	isIdle     bool            // only timers and faults are enabled, and no crash is still due
 	successors []successor
 }
 
@@ -145,7 +146,9 @@ func (w *worker) expand(r rank, omitted int32) *expansion {
 		crashTarget: w.runner.crashTarget, omitted: omitted}
 	regular, faults := x.enabled(make([]transition, 0, 12), make([]transition, 0, 6))
 	// A path that has chosen a node to crash is not complete until that node has crashed.
-	isTerminal := len(regular) == 0 && x.crashTarget == 0
+	hasWork := slices.ContainsFunc(regular, func(tr transition) bool { return tr.kind != engine.TransitionTimer })
+	x.isIdle = !hasWork && x.crashTarget == 0
+	isTerminal := x.isIdle && len(regular) == 0
 	count := len(regular) + len(faults)
 	// If the runner will leave this state more than once, record a step to return to.
 	mayRepeat := x.goals != nil || slices.ContainsFunc(x.nodes, x.mayCrash)

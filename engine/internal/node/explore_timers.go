@@ -206,8 +206,8 @@ func (w *World) clusterView(
 			continue
 		}
 		d, inDoubt := peer.participant.FindInDoubt(id)
-		known.PeerKnows, known.PeerInquiring =
-			known.PeerKnows || !inDoubt, known.PeerInquiring || d.InquiryPending
+		known.PeerKnows = known.PeerKnows || (!inDoubt && !w.Shared.Settings.NoPeerInquiry)
+		known.PeerInquiring = known.PeerInquiring || d.InquiryPending
 	}
 	return known
 }
@@ -226,10 +226,16 @@ func (w *World) replyLost(
 		switch {
 		// The request or its reply is still in flight.
 		case slices.ContainsFunc(inFlight, withPeer):
-		case resends:
-			if peer != nil {
-				return true // a participant that is down inquires when it recovers
+		// A participant that is down inquires when it recovers.
+		case resends && peer == nil:
+		// A resend across a partition is lost again, while those to the other participants would
+		// pile up without bound. So it waits until none of the transaction's messages is in flight.
+		case resends && w.Sim.Partitioned(t.host.node.ID, peer.node.ID):
+			if !slices.ContainsFunc(inFlight, func(x exchange) bool { return x.txn == t.ID }) {
+				return true
 			}
+		case resends:
+			return true
 		case peer == nil || !peer.participant.IsQueued(t.ID):
 			return true
 		case timerName(e).Timeout == effect.Inquiry && len(inFlight) == 0 && isDeadlocked(t.ID):

@@ -10,7 +10,7 @@ type ClusterView struct {
 	CoordinatorKnows bool // the coordinator is reachable and knows the transaction
 	CoordinatorWaits bool // it also waits for a reply or an acknowledgement
 	CoordinatorUp    bool // the coordinator's node is reachable
-	PeerKnows        bool // a reachable peer is not in doubt
+	PeerKnows        bool // a reachable peer is not in doubt, and peers are asked
 	PeerUnreachable  bool // some peer is unreachable
 	PeerInquiring    bool // a reachable peer has an inquiry in flight
 	AnchorUp         bool // the range that holds the transaction record is reachable
