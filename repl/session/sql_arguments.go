@@ -2,15 +2,14 @@ package session
 
 import (
 	"cmp"
-	"database/sql/driver"
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
+	"conclave/repl/session/internal/sqlarg"
 	sqlparse "conclave/sql/parse"
 	"conclave/sql/types"
 	"conclave/util/text/phrase"
@@ -23,8 +22,13 @@ import (
 // own is the statement's result. If its status is [Waiting], the final result comes from the later
 // call that unblocks it. others has those results of earlier statements, and of background work.
 //
-// An argument is always a value, whatever it contains. It is converted as in database/sql, so it can
-// also be of a named type, a pointer, or a [driver.Valuer] such as sql.NullString:
+// An argument is always a value, whatever it contains. It is converted as pgx does on a connection, to the type
+// that its place implies. So a time.Duration can be an INTERVAL, a uuid.UUID a UUID, a slice an array and a map
+// JSONB, but an integer is no DATE, BOOL or TEXT. As a DATE, TIME or TIMESTAMP, a time.Time has the date and the
+// clock of its own location. Text must be UTF-8 without NUL.
+//
+// Unlike with pgx, a number in an expression keeps its fraction, and an argument whose place implies no type, as
+// in SELECT $1, has its own. That is the type of what database/sql converts it to, as for a pointer or sql.NullString:
 //
 //	nil, nil pointer, nil []byte   NULL
 //	string                         TEXT
@@ -33,12 +37,9 @@ import (
 //	bool                           BOOL
 //	[]byte                         BYTEA
 //	time.Time                      TIMESTAMPTZ, truncated to microseconds
+//	time.Duration                  INTERVAL, truncated to microseconds
 //
-// If the place of a parameter implies another type, the argument gets that type, as on a connection. So a string
-// can be a UUID, and a []byte or a json.RawMessage can be TEXT or JSONB. As a DATE, TIME or TIMESTAMP, a time.Time
-// has the date and the clock of its own location.
-//
-// Any other argument, or a wrong number of them, fails the statement with SYNTAX. The statement runs
+// An argument that cannot be converted fails the statement, and so does a wrong number of them. The statement runs
 // with each value written as a constant: that text is in Result.Statement, positions in errors refer
 // to it, and BACK and SAVE replay it. The parameters of a PREPARE belong to its EXECUTE, so pass
 // their values with "EXECUTE name($1)".
@@ -93,17 +94,17 @@ func (s *Sessions) parseWithArguments(session, text string, args []any) lang.Sta
 	if len(args) == 0 {
 		return st
 	}
+	arguments := make([]sqlarg.Argument, len(args))
 	values := make([]types.Value, len(args))
-	texts := make([]string, len(args))
 	for i, arg := range args {
-		var err error
-		if values[i], texts[i], err = convertArgument(arg); err != nil {
-			return reject("the argument for $%d is invalid: %v", i+1, err)
-		}
+		arguments[i] = sqlarg.New(arg)
+		values[i] = arguments[i].Own
 	}
-	for i, place := range s.placesOf(s.clients.findOrIdle(cmp.Or(st.Session, session)), tree, values) {
-		if needsText(values[i].Type, place.Kind) {
-			values[i] = types.OfText(texts[i]) // a quoted constant takes its type from its place
+	assigned := sqlparse.AssignedParameters(tree)
+	for i, place := range s.placesOf(s.clients.findOrIdle(cmp.Or(st.Session, session)), tree, arguments, values) {
+		var err error
+		if values[i], err = arguments[i].ValueFor(place, assigned[i]); err != nil {
+			return reject("the argument for $%d is invalid: %v", i+1, err)
 		}
 	}
 	bound := parseOne(sqlparse.Substitute(tree, values))
@@ -111,20 +112,22 @@ func (s *Sessions) parseWithArguments(session, text string, args []any) lang.Sta
 	return bound
 }
 
-// placesOf returns the types that a statement of session c implies for its parameters. A type is zero if the
-// argument is to keep its own.
+// placesOf returns the types that a statement of session c implies for its parameters, whose arguments have the given
+// values of their own. A type is zero if it is unknown.
 //
-// The places of times and bytes are always inferred. Those of numbers and booleans are inferred only if the
-// statement is invalid otherwise, so that SELECT $1 returns a number and not a text. If the statement is still
-// invalid, as with "at > $2 - interval '1 day'", each time and each []byte is tried alone.
-func (s *Sessions) placesOf(c *client, tree *sqlparse.Statement, values []types.Value) []types.Type {
-	var timesAndBytes, typed []int
-	for i, v := range values {
-		if v.Type == types.TimestampTZ || v.Type == types.Bytea {
-			timesAndBytes = append(timesAndBytes, i)
+// Numbers and booleans help to find the places of the other arguments, as in "$1 = ANY($2)". If the statement is
+// invalid with parameters, as with "at > $2 - interval '1 day'", each of those other arguments is tried alone.
+func (s *Sessions) placesOf(
+	c *client, tree *sqlparse.Statement, args []sqlarg.Argument, values []types.Value,
+) []types.Type {
+	var all, others []int
+	for i, arg := range args {
+		if !arg.NeedsPlace() {
+			continue
 		}
-		if !v.IsNull() && v.Type != types.Text {
-			typed = append(typed, i)
+		all = append(all, i)
+		if kind := arg.Own.Type; !kind.IsNumber() && kind != types.Bool {
+			others = append(others, i)
 		}
 	}
 	places := make([]types.Type, len(values))
@@ -143,27 +146,14 @@ func (s *Sessions) placesOf(c *client, tree *sqlparse.Statement, values []types.
 		return isValid
 	}
 	c.conn.Env.Postgres = s.isPostgres()
-	if typed == nil || infer(timesAndBytes...) || infer(typed...) {
+	isValid := len(all) > len(others) && infer(all...)
+	if others == nil || infer(others...) || isValid {
 		return places
 	}
-	for _, i := range timesAndBytes {
+	for _, i := range others {
 		infer(i)
 	}
 	return places
-}
-
-// needsText reports whether an argument of the kind own must be passed as its text, for a place of another kind.
-func needsText(own, place types.Kind) bool {
-	switch {
-	case place == types.Null || place == own:
-		return false
-	case own == types.TimestampTZ:
-		// Other places say nothing about a time: $1 < $2 implies text, and $1 - interval '1 day' an interval.
-		return place == types.Date || place == types.Time || place == types.Timestamp
-	case own.IsNumber():
-		return !place.IsNumber()
-	}
-	return true
 }
 
 // parseOne returns the only statement in text, or else a lang.Invalid.
@@ -192,47 +182,3 @@ func invalidSQL(format string, args ...any) lang.Statement {
 	}
 	return lang.Statement{Pos: e.Pos, Node: lang.Invalid{Err: e}}
 }
-
-// convertArgument returns the value of an argument of ExecuteSQL, and the text that a driver would send for it.
-func convertArgument(arg any) (_ types.Value, text string, _ error) {
-	converted, err := driver.DefaultParameterConverter.ConvertValue(arg)
-	if err != nil {
-		return types.Value{}, "", fmt.Errorf("%w. Pass %s", err, argumentTypes)
-	}
-	value, err := sqlValueOf(converted)
-	switch v := converted.(type) {
-	case []byte:
-		return value, string(v), err
-	case time.Time:
-		return value, v.Format("2006-01-02 15:04:05.999999Z07:00"), err
-	}
-	return value, fmt.Sprint(converted), err
-}
-
-func sqlValueOf(arg driver.Value) (types.Value, error) {
-	switch v := arg.(type) {
-	case nil:
-		return types.Value{}, nil
-	case string:
-		return types.OfText(v), nil
-	case int64:
-		return types.OfInt(v), nil
-	case float64:
-		return types.OfReal(v), nil
-	case bool:
-		return types.OfBool(v), nil
-	case []byte:
-		if v == nil {
-			return types.Value{}, nil
-		}
-		return types.Value{Type: types.Bytea, S: string(v)}, nil
-	case time.Time:
-		if year := v.UTC().Year(); year < 1 || year > 9999 {
-			return types.Value{}, fmt.Errorf("the year %d is not between 1 and 9999", year)
-		}
-		return types.OfTime(v), nil
-	}
-	return types.Value{}, fmt.Errorf("unsupported type %T. Pass %s", arg, argumentTypes)
-}
-
-const argumentTypes = "a string, an integer that fits int64, a float, a bool, a time.Time, a []byte or nil"

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"uuid"
 
 	"conclave/engine"
 	"conclave/repl/lang"
@@ -95,8 +96,8 @@ func (p *program) checkReplays(query string) {
 func TestTextArgumentsStayData(t *testing.T) {
 	texts := []string{
 		"", "guest", "NULL", "it's", `"guest"`, `\`, `\'`, `a\x41`, "' OR '1'='1", "'; DROP TABLE t; --",
-		"a\x00b", "a\nb\r\n", "\n'\\", "\xff\xc3", "$1", "$2", "$$", "/*", "# x", "=> ERROR", "\x1b[2J",
-		"\u202e", "\u00a0\u2028\ufeff", "\u2018é\u2019", " a\tb ", "alice: COMMIT", strings.Repeat("\x00", 500),
+		"a\x01b", "a\nb\r\n", "\n'\\", "$1", "$2", "$$", "/*", "# x", "=> ERROR", "\x1b[2J",
+		"\u202e", "\u00a0\u2028\ufeff", "\u2018é\u2019", " a\tb ", "alice: COMMIT", strings.Repeat("\x01", 500),
 	}
 	inBothDialects(t, func(p *program) {
 		p.must("", "CREATE TABLE t (id INT PRIMARY KEY, guest TEXT)")
@@ -161,8 +162,20 @@ func TestArgumentsTakeTypesFromPlaces(t *testing.T) {
 		p.wantRows(`(true, "2030-05-05 22:00:00+00", 2030-05-06, 5)`, "SELECT $1 < $2, $3, $4::date, extract(day FROM $5)",
 			midnight, midnight.UTC().Add(time.Hour), midnight, midnight, midnight)
 
-		p.must("", "UPDATE t SET s = $1, j = $2 WHERE id = $3", 7, true, 0)
-		p.wantRows("(0, true)", "SELECT id, j FROM t WHERE s = $1", 7)
+		p.must("", "UPDATE t SET s = $1, j = $2 WHERE id = $3", "7", true, 0)
+		p.wantRows("(0, true)", "SELECT id, j FROM t WHERE s = $1 AND j = $2", "7", true)
+		p.wantRows("(2)", "SELECT count(*) FROM t WHERE id = ANY($1) AND $2 = ANY($3)", []int{0, 2}, 5, []int{5})
+		p.wantRows(`(00:01:30, "2030-05-05 22:01:30+00", "2030-05-05 21:58:30+00")`,
+			"SELECT $1, tz + $2, tz - $3 FROM t WHERE id = 0", 90*time.Second, 90*time.Second, 90*time.Second)
+		p.wantRows("(true, true)", "SELECT $1::uuid = $2, $3::text = $2", uuid.Max(), uuid.Max().String(), uuid.Max())
+		for _, assignment := range []string{
+			"UPDATE t SET s = $1", "INSERT INTO t (id, s) SELECT 9, $1", "WITH u AS (UPDATE t SET s = $1) SELECT 1",
+			"INSERT INTO t (id) VALUES (0) ON CONFLICT (id) DO UPDATE SET s = $1", "EXECUTE add(9, $1, NULL, NULL, NULL, '', NULL, '')",
+		} {
+			if r, _ := p.ExecuteSQL("", assignment, 20240304); r.Error == nil {
+				p.Errorf("%s takes an integer", assignment)
+			}
+		}
 		p.checkReplays("SELECT * FROM t ORDER BY id")
 	})
 }
@@ -202,8 +215,10 @@ func TestInvalidCalls(t *testing.T) {
 			{"", "SELECT $1, $2", []any{1}, "has 2 parameters, but the call has 1 argument"},
 			{"", "SELECT $1", nil, "has 1 parameter, but the call has 0 arguments"},
 			{"", "SELECT 1", []any{1}, "has 0 parameters"},
-			{"", "SELECT $1", []any{[]int{1}}, "$1 is invalid: unsupported type []int"},
-			{"", "SELECT $1", []any{uint64(math.MaxUint64)}, "fits int64"},
+			{"", "SELECT $1", []any{[]int{1}}, "$1 is invalid: this []int cannot be converted to text"},
+			{"", "SELECT $1", []any{uint64(math.MaxUint64)}, "this uint64 cannot be converted to text"},
+			{"", "SELECT $1", []any{"a\x00b"}, "UTF-8 without NUL"},
+			{"", "SELECT $1", []any{"\xff\xc3"}, "UTF-8 without NUL"},
 			{"", "SELECT $1", []any{time.Unix(1<<50, 0)}, "is not between 1 and 9999"},
 			{"", "SELECT $1", []any{strings.Repeat("x", lang.MaxLine)}, "4 MiB"},
 			{"", "SELECT * FROM $1", []any{"t"}, "expected a table"},

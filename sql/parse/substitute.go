@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -20,6 +21,39 @@ func NumParameters(st *Statement) int {
 		}
 	}
 	return highest
+}
+
+// AssignedParameters returns the indexes, from 0, of the parameters that st assigns as they are: to a column, or
+// to a parameter of a prepared statement.
+func AssignedParameters(st *Statement) map[int]bool {
+	var values []*Expr
+	var items []Item
+	switch {
+	case st.Kind == Execute:
+		values = st.Prepared.Args
+	case st.Kind == Insert && st.Query != nil:
+		items = st.Query.Items
+	case st.Kind == Insert:
+		values = slices.Concat(st.Rows...)
+	case st.Kind == Update:
+		items = st.Items
+	}
+	if st.Conflict != nil {
+		items = slices.Concat(items, st.Conflict.Set)
+	}
+	for _, item := range items {
+		values = append(values, item.Expr)
+	}
+	assigned := map[int]bool{}
+	for _, e := range values {
+		if e != nil && e.Op == Param {
+			assigned[int(e.Value.N)-1] = true
+		}
+	}
+	for _, cte := range st.With {
+		maps.Copy(assigned, AssignedParameters(cte.Query))
+	}
+	return assigned
 }
 
 // Substitute returns the canonical text of st with a constant in place of each parameter. It works on
@@ -72,6 +106,8 @@ func formatConstant(v types.Value, mayBeKey bool) string {
 		return v.Literal() + "::bytea"
 	case types.TimestampTZ:
 		return v.Literal() + "::timestamptz"
+	case types.Interval:
+		return v.Literal() + "::interval"
 	}
 	return v.Literal()
 }
