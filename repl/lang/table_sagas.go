@@ -35,7 +35,7 @@ var sagaRows = []Row{
 		Text: "Starts a service that processes each later change under the prefix exactly once, " +
 			"if commits are atomic. In the writes, {key} (without the prefix), {value} and {old} are replaced by those of the " +
 			"change. If the writes fail, the ELSE writes run instead. The consumer offset is stored in " +
-			"the key when/NAME, with the first reaction or, with RESUME, at once. A service that is declared " +
+			"the key when/NAME, with the first reaction or, with RESUME or --data, at once. A service that is declared " +
 			"again, after OFF or a restart with --data, continues where it ended, unless it has FROM NOW. " +
 			"OFF removes the service.",
 		Example: "WHEN copy PREFIX in/ DO PUT out/{key} {value}\nPUT in/a 1; GET out/a => 1"},

@@ -276,6 +276,11 @@ func (w *scriptWriter) equivalent(e *journal.Entry) []lang.Statement {
 	if _, is := st.Node.(lang.Import); is && !e.IsCutShort() {
 		return w.importEquivalent(e, st)
 	}
+	// In a data folder, the WHEN of a new service has run a transaction. In memory, it needs RESUME for that.
+	if when, is := st.Node.(lang.When); is && w.source.dir != nil && !when.Off && !when.FromNow {
+		when.Resume = when.Resume || w.scratch.jobs.LacksOffset(when.Name)
+		st.Node = when
+	}
 	if load, is := st.Node.(lang.Load); is {
 		// It fails again, and like any statement it lets the services take their next step.
 		if e.Load == nil && load.File == "" && w.scratch.cluster.Paused() {

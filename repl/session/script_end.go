@@ -56,9 +56,6 @@ func (s *Sessions) End() Ending {
 			e.Notes = append(e.Notes, note)
 		}
 	}
-	if s.dir != nil {
-		e.Notes = append(e.Notes, s.jobs.StoreOffsets(s.lendCluster() != nil)...)
-	}
 	e.Notes = append(e.Notes, s.closeCoordinator()...)
 	if s.external != nil {
 		s.external.Close()

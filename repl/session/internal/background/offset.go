@@ -17,8 +17,8 @@ import (
 // This file relates a new service to the consumer offset that an earlier one has stored. The changes
 // between that offset and the WHEN are the backlog, which the service processes first.
 
-// offsetLoader is the once.Program with which a service begins if it has RESUME, or if its offset
-// cannot be read at its WHEN. It reads the stored offset, or stores the first one.
+// offsetLoader is the once.Program with which a service begins if it has RESUME, if it is new in a data
+// folder, or if its offset cannot be read at its WHEN. It reads the stored offset, or stores the first one.
 type offsetLoader struct {
 	runner   *Runner
 	consumer *consumer
@@ -31,11 +31,11 @@ func (l *offsetLoader) State() string { return l.offset.String() }
 
 func (l *offsetLoader) Read(value string) lang.Writes {
 	c := l.consumer
-	if offset, found := l.runner.unstoredOffset(c.Name); found {
+	if offset, found := l.runner.unstoredOffset(c.Name); found && !c.FromNow {
 		l.offset = offset
 		return once.With(nil, l.Key(), offset.String())
 	}
-	if value == "" {
+	if value == "" || c.FromNow {
 		l.offset = service.Position{TS: c.declaredTS}
 		return once.With(nil, l.Key(), l.offset.String())
 	}
@@ -103,8 +103,8 @@ func (r *Runner) serviceAt(st lang.When, offset service.Position) *service.Servi
 	return s
 }
 
-// resume completes WHEN ... RESUME. If the offset is unavailable, the statement fails and the service
-// is removed.
+// resume completes a WHEN with a transaction that reads or stores the offset. If the offset is unavailable, a
+// statement with RESUME fails and the service is removed. Any other service waits.
 func (r *Runner) resume(x *stmt.Call, c *consumer) *result.Error {
 	c.needsOffset = true
 	c.isStarting = true
@@ -118,7 +118,7 @@ func (r *Runner) resume(x *stmt.Call, c *consumer) *result.Error {
 	case loader.err != nil:
 		r.removeConsumer(x, c)
 		return loader.err
-	case j != nil && j.retryAt != 0:
+	case c.Resume && j != nil && j.retryAt != 0:
 		r.removeConsumer(x, c)
 		return errs.New(errcode.Unavailable, "%s has not started, because it needs its offset in %s: %s",
 			c.Name, key, errs.From(j.err).Message)
@@ -133,12 +133,15 @@ func (r *Runner) resume(x *stmt.Call, c *consumer) *result.Error {
 	return nil
 }
 
-// resumeIfStored completes a WHEN without RESUME. It runs no transaction: a new service stores its offset
-// with its first reaction.
-func (r *Runner) resumeIfStored(x *stmt.Call, c *consumer) {
+// resumeIfStored completes a WHEN without RESUME. In memory it runs no transaction: a new service stores its offset
+// with its first reaction. A data folder needs the offset at once, because the process may be killed before then.
+func (r *Runner) resumeIfStored(x *stmt.Call, c *consumer) *result.Error {
 	offset, isReadable := r.storedOffset(c)
+	startsNow := c.FromNow || (isReadable && offset == c.Position)
 	switch {
-	case c.FromNow, isReadable && offset == c.Position:
+	case startsNow && r.hasDataFolder():
+		return r.resume(x, c)
+	case startsNow:
 		x.Tell(fmt.Sprintf("%s reacts to each change under %s from now on", c.Name, lang.Quote(c.Prefix)))
 	case isReadable:
 		r.seek(c, offset)
@@ -147,6 +150,18 @@ func (r *Runner) resumeIfStored(x *stmt.Call, c *consumer) {
 		c.needsOffset = true
 		x.Tell(fmt.Sprintf("%s starts once it can read or store its offset in %s", c.Name, lang.Quote(c.Key())))
 	}
+	return nil
+}
+
+func (r *Runner) hasDataFolder() bool {
+	path, _ := r.cluster.Dir()
+	return path != ""
+}
+
+// LacksOffset reports whether the named service is certain to have no stored offset.
+func (r *Runner) LacksOffset(name string) bool {
+	page, err := r.cluster.Changes(offsetKey(name), r.cluster.LastTS())
+	return err == nil && page.Undecided == 0 && !r.hasStoredOffset(name)
 }
 
 func (r *Runner) describeResumption(c *consumer) string {

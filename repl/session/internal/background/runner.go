@@ -210,7 +210,10 @@ func (r *Runner) Stop() (notes []string) {
 		r.jobs.remove(j)
 	}
 	for _, c := range r.consumers {
-		r.keepUnstoredOffset(c)
+		if c.needsOffset && r.hasDataFolder() {
+			notes = append(notes, c.Name+" has not started, because it could not read or store its offset in "+
+				lang.Quote(c.Key()))
+		}
 	}
 	r.consumers = nil
 	r.deadlines.pending, r.deadlines.unwritten = nil, nil

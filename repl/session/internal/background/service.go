@@ -87,9 +87,11 @@ func (r *Runner) When(x *stmt.Call, st lang.When) *result.Error {
 	c.client.IsService = true
 	r.consumers = slices.Insert(r.consumers, i, c)
 	r.Host.SetAlarm()
-	if !st.Resume {
-		r.resumeIfStored(x, c)
-	} else if err := r.resume(x, c); err != nil {
+	begin := r.resumeIfStored
+	if st.Resume {
+		begin = r.resume
+	}
+	if err := begin(x, c); err != nil {
 		return err
 	}
 	x.Warn(r.checkBacklog(c))

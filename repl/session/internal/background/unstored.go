@@ -1,18 +1,10 @@
 package background
 
-import (
-	"fmt"
-	"maps"
-	"slices"
-
-	"conclave/engine"
-	"conclave/repl/internal/service"
-	"conclave/repl/lang"
-)
+import "conclave/repl/internal/service"
 
 // A service without RESUME stores its first offset with its first reaction, so that WHEN uses no transaction. If the
 // service ends before then, the Runner keeps that offset in memory, and the next WHEN of that name continues from it.
-// A later write or delete of the offset's key replaces it. A data folder gets it at the end of the run.
+// A later write or delete of the offset's key replaces it. In a data folder, WHEN stores the offset at once.
 
 // unstoredOffset is the offset of a service that has ended before its first reaction.
 type unstoredOffset struct {
@@ -52,34 +44,4 @@ func (r *Runner) forgetReplacedOffsets() {
 			delete(r.unstored, name)
 		}
 	}
-}
-
-// StoreOffsets writes the offsets that are only in memory, and returns a note for each that it could not write. It
-// must be called after Stop. canRun is false if the cluster must not run events.
-func (r *Runner) StoreOffsets(canRun bool) (notes []string) {
-	for _, name := range slices.Sorted(maps.Keys(r.unstored)) {
-		offset, found := r.unstoredOffset(name)
-		if found && (!canRun || !r.storeOffset(name, offset)) {
-			notes = append(notes, fmt.Sprintf("the offset of %s could not be stored in %s, so its next WHEN may miss "+
-				"changes: WHEN with RESUME stores it at once", name, lang.Quote(offsetKey(name))))
-		}
-	}
-	return notes
-}
-
-// storeOffset writes an offset, unless a reaction in flight writes a later one first. It reports whether it did.
-func (r *Runner) storeOffset(name string, offset service.Position) bool {
-	value := offset.String()
-	op := engine.Op{Kind: engine.OpCPut, Key: offsetKey(name), New: &value}
-	if old := r.newest(op.Key); old != "" {
-		op.Old = &old
-	}
-	ticket := r.store.SubmitAuto(engine.TxnOptions{}, op)
-	r.Host.Settle(ticket)
-	var end engine.Completion
-	if !ticket.Take(&end) {
-		_ = ticket.Cancel() // the note covers an unknown outcome too
-		return false
-	}
-	return end.Err == nil
 }
