@@ -105,7 +105,7 @@ type scriptWriter struct {
 
 	attachments    []attachment
 	hasExpanded    bool // an IMPORT was written as other statements
-	prefersData    bool // use IMPORT ... DATA, because expanding changed the run
+	prefersData    bool // write IMPORT ... DATA, and expand no IMPORT that fits on a line
 	hasLongLine    bool // a line was too long to be parsed, and is omitted
 	wasInterrupted bool // the script can only approximate the run
 	spansClusters  bool // the script has the statements that replace the cluster
@@ -155,6 +155,8 @@ func (w *scriptWriter) writeEntries(first, end int) *Error {
 	for i := first; i < end && !w.source.cancelled(); i++ {
 		if i == firstOwn {
 			w.workStart = w.text.Len()
+			// A rubric can ask for the statement IMPORT, and SCORE grades this script.
+			w.prefersData = w.prefersData || w.source.practiceAt(-1) != nil
 		}
 		if w.spansClusters {
 			w.names = w.scratch.names()

@@ -148,6 +148,9 @@ func checkRubric(o *repl.Options, path string, files []file) error {
 	if err := checkInputs(files, rubric.Statements()); err != nil {
 		return err
 	}
+	if err := rubric.CheckSavable(); err != nil {
+		return err
+	}
 	config := o.Config()
 	config.WriteFile = func(string, []byte) error { return errors.New("no file is written during grading") }
 	_, err = rubric.Open(config)

@@ -35,6 +35,13 @@ const rubrics = [
     answer: "INCR a 2; UPDATE t SET coins = coins - 1; KILL n2",
   },
   {
+    name: "import",
+    setup: "IMPORT keys.csv PREFIX old/",
+    tasks: ["EVENT op=statement statement=IMPORT session=a", "GET k => 7", "GET z => 1"],
+    files: { "keys.csv": "key,value\nk,7\n" },
+    answer: "a: IMPORT keys.csv",
+  },
+  {
     name: "patterns",
     setup: "SOURCE setup.kv",
     tasks: [
