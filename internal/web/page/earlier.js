@@ -1,4 +1,4 @@
-// Finds the work on other links. Each link has its own slot, so a corrected rubric would open empty.
+// Finds the work on other links. Each link has its own slot, so a corrected rubric opens empty.
 
 import { decodeLink } from "./link.js";
 import { readWork, storage } from "./storage.js";
@@ -12,26 +12,13 @@ export function workOnLinks() {
     ({ work, run: work.link ? await decodeLink(work.link).catch(() => undefined) : undefined })));
 }
 
-/** @param {Run} run */
-const wordsOf = ({ files }) => new Set([...files.values()].flatMap((data) => new TextDecoder().decode(data).split(/\s+/)));
-
-/** Reports whether two rubrics differ in one word, or in a twentieth of their words at most. */
-function isCorrection(/** @type {Run} */ before, /** @type {Run} */ after) {
-  const [old, current] = [wordsOf(before), wordsOf(after)];
-  const common = [...current].filter((word) => old.has(word)).length;
-  return Math.max(old.size, current.size) - common <= Math.max(1, current.size / 20);
-}
-
 /**
- * For a link to a rubric that has never had work, returns the work that may be on an earlier version.
- * @type {(slot: string, run: Run) => Promise<{ work: StoredWork, isSameExercise: boolean } | undefined>}
+ * For a link to a rubric that has never had work, returns the work that may be on an earlier version: the latest
+ * on a rubric of the same name, or else on any. Only the student can tell whether it is the same homework.
+ * @type {(slot: string, run: Run) => Promise<StoredWork | undefined>}
  */
 export async function findEarlierWork(slot, run) {
   if (run.args[0] !== "exercise" || !slot.startsWith("link.") || storage.names().includes("work." + slot)) return undefined;
   const graded = (await workOnLinks()).filter(({ work }) => work.score);
-  const ofSameName = graded.filter((other) => other.run?.args.join() === run.args.join());
-  const isSimilar = (/** @type {{ run?: Run }} */ other) => other.run && isCorrection(other.run, run);
-  const same = ofSameName.find(isSimilar);
-  const found = same ?? graded.find(isSimilar) ?? ofSameName[0] ?? graded.find((other) => !other.run);
-  return found && { work: found.work, isSameExercise: found === same };
+  return (graded.find((other) => other.run?.args.join() === run.args.join()) ?? graded[0])?.work;
 }

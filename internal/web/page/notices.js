@@ -1,20 +1,25 @@
-// The notice below the terminal. There is at most one on each topic, and the latest is shown.
+// The notice below the terminal. There is at most one on each topic, and the latest is shown. An offer of
+// work is shown after it, so that no other notice hides Undo.
 
 import { button, element, newButton, onPress } from "./dom.js";
 
 /**
- * A hint is obsolete after the user's next statement. The others end with the state that they describe.
- * @typedef {"hint" | "storage" | "end"} Topic
+ * A hint is obsolete after the user's next statement, and an offer of work after the next write. The others end
+ * with the state that they describe.
+ * @typedef {"hint" | "offer" | "storage" | "end"} Topic
  */
 
 /** @type {Map<Topic, { text: string, actions: Action[], toCopy: string }>} in the order of their arrival */
 const notices = new Map();
 
+const latestTopic = () => [...notices.keys()].findLast((topic) => topic !== "offer") ?? "offer";
+
 function render() {
-  const notice = [...notices.values()].at(-1);
+  const notice = notices.get(latestTopic());
+  const shown = [...new Set([notice, notices.get("offer")])].filter((each) => each !== undefined);
   element("notice", HTMLElement).hidden = !notice;
-  element("message", HTMLElement).textContent = notice?.text ?? "";
-  element("actions", HTMLElement).replaceChildren(...(notice?.actions ?? []).map(newButton));
+  element("message", HTMLElement).textContent = shown.map(({ text }) => text).join(" ");
+  element("actions", HTMLElement).replaceChildren(...shown.flatMap(({ actions }) => actions).map(newButton));
   Object.assign(element("link", HTMLTextAreaElement), { hidden: !notice?.toCopy, value: notice?.toCopy ?? "" });
 }
 
@@ -40,4 +45,4 @@ export async function copy(text, what, actions = []) {
   if (!isCopied) element("link", HTMLTextAreaElement).select();
 }
 
-onPress(button("close"), () => dismiss(...[...notices.keys()].slice(-1)));
+onPress(button("close"), () => dismiss(latestTopic()));

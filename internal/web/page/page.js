@@ -38,7 +38,7 @@ let task;
 let view = {};
 /** @type {string | undefined} what is typed while the program starts; undefined once it runs */
 let typeahead;
-/** replaceWork is running, so the second click of a double click has nothing to do. */
+/** restartWith is running, so the second click of a double click has nothing to do. */
 let isReplacingWork = false;
 
 /** @param {ToWorker} message */
@@ -91,7 +91,7 @@ async function start({ keepsPlace = false, prefersLinkedStep = false } = {}) {
   work = task = undefined;
   typeahead = "";
   allowDownloads(0);
-  dismiss("hint", "storage", "end");
+  dismiss("hint", "offer", "storage", "end");
   resetPanel(isWelcome ? "welcome" : "other");
   offerSession(Boolean(readWork("session")));
   updateView({ isWelcome });
@@ -155,56 +155,66 @@ const encodeFiles = (texts) => new Map(Object.entries(texts).map(([name, text]) 
 
 /**
  * Keeps the work in a slot from now on, and returns the files of the work to continue.
- * @type {(slot: string, earlier: Awaited<ReturnType<typeof findEarlierWork>>) => Record<string, string>}
+ * @type {(slot: string, earlier: StoredWork | undefined) => Record<string, string>}
  */
 function openWork(slot, earlier) {
   work = slot ? Work.open(slot, running.fragment, start) : undefined;
-  if (work?.latest) {
+  if (work?.discarded) {
+    offerUndo("You have started again.", work.discarded);
+  } else if (work?.latest) {
     notify("hint", "Your earlier work is restored.");
-  } else if (work?.discarded) {
-    offerUndo("You have started again.");
-  } else if (work && earlier?.isSameExercise) {
-    notify("hint", "Your work on an earlier version of this exercise is restored.");
-    work.latest = earlier.work; // it is stored once this version has graded it
   } else if (earlier) {
-    offerWork("You have worked on another link, which may be an earlier version of this exercise.", earlier.work);
+    notify("offer", "You have worked on another link, which may be an earlier version of this exercise.", [adoption(earlier)]);
   }
   return work?.latest?.files ?? {};
 }
 
-/** @type {(text: string, other: StoredWork) => void} */
-function offerWork(text, other) {
+/** Offers work from the menu whose link is unknown. */
+function offerUnlinkedWork(/** @type {StoredWork} */ other) {
   const save = { label: "Download that work", run: () => encodeFiles(other.files).forEach((data, name) => download(name, data)) };
-  const adopt = { label: "Continue it here", run: () => void replaceWork(other, "That work has replaced what was here.") };
-  notify("hint", text, work ? [adopt, save] : [save]);
+  notify("hint", "The link of that work was not stored.", work ? [adoption(other), save] : [save]);
+}
+
+/** @type {(other: StoredWork) => Action} */
+const adoption = (other) => ({ label: "Continue it here", run: () => void adopt(other) });
+
+/** Starts with other work, and offers to return to the work that it replaces. */
+async function adopt(/** @type {StoredWork} */ other) {
+  /** @type {StoredWork | undefined} */
+  let replaced;
+  const isStarted = await restartWith((current) => {
+    replaced = current.discarded ?? current.latest;
+    current.replace(other);
+  });
+  if (!isStarted || !replaced) return;
+  dismiss("hint");
+  offerUndo("That work has replaced what was here.", replaced);
 }
 
 /**
- * Starts with other work, or with none. Unless report is "", a notice shows it, and offers Undo until the
- * next statement. A start without work does that by itself (openWork).
- * @type {(other: StoredWork | undefined, report: string) => Promise<void>}
+ * Changes the work in the slot, and starts the program again. It reports whether that work is running.
+ * @param {(current: Work) => void} change
  */
-async function replaceWork(other, report) {
-  if (isReplacingWork) return;
+async function restartWith(change) {
+  if (isReplacingWork) return false;
   isReplacingWork = true;
-  const replaced = work;
+  const current = work;
   await awaitWork();
-  if (work === replaced) {
-    work?.replace(other);
+  if (work === current) {
+    if (current) change(current);
     await start();
   }
   isReplacingWork = false;
-  if (report && work === replaced && work?.latest) offerUndo(report);
+  return work === current;
 }
 
-/** Shows a notice with which the user can return to the discarded work, if there is any. */
-function offerUndo(/** @type {string} */ report) {
-  const discarded = work?.discarded;
-  if (discarded) notify("hint", report, [{ label: "Undo", run: () => void replaceWork(discarded, "") }]);
+/** @type {(report: string, replaced: StoredWork) => void} */
+function offerUndo(report, replaced) {
+  notify("offer", report, [{ label: "Undo", run: () => void restartWith((current) => current.replace(replaced)) }]);
 }
 
 const offers = {
-  restart: { label: "Start again", run: () => { void replaceWork(undefined, ""); } },
+  restart: { label: "Start again", run: () => { void restartWith((current) => current.discard()); } },
   resume: { label: "Continue", run: () => { void start(); } },
   reload: { label: "Reload", run: () => location.reload() },
   prompt: { label: "Open the prompt", run: () => open(promptLink) },
@@ -221,7 +231,7 @@ function end(reason, offer) {
   if (work) work.isPending = false;
   part("loading").hidden = true;
   updateView({});
-  dismiss("hint");
+  dismiss("hint", "offer");
   const restarts = work?.latest ? [offers.resume, offers.restart] : [offers.restart];
   notify("end", reason, offer ? [offer] : restarts);
   if (mayFocus()) part("actions").querySelector("button")?.focus();
@@ -277,9 +287,13 @@ function receive(message) {
 }
 
 /** @param {FromWorker & { type: "work" }} message */
-function storeWork({ files, error }) {
+function storeWork({ files, error, hasNewWrite }) {
   if (error) return work?.fail(error);
-  work?.update("session.kv" in files ? { version: 1, files, score: score() } : undefined);
+  /** @type {StoredWork | undefined} */
+  const reported = "session.kv" in files ? { version: 1, files, score: score() } : undefined;
+  if (!hasNewWrite) return work?.update(reported);
+  dismiss("offer");
+  work?.replace(reported);
 }
 
 const score = () => (task?.isGraded ? `${task.score}/${task.maxScore}` : (work?.latest?.score ?? ""));
@@ -428,7 +442,7 @@ const actions = {
 };
 for (const [id, action] of Object.entries(actions)) onPress(button(id), action);
 connectPanel(act);
-connectMenu(() => running, (other) => offerWork("The link of that work was not stored.", other));
+connectMenu(() => running, offerUnlinkedWork);
 addEventListener("dragover", (event) => event.preventDefault());
 addEventListener("drop", (event) => {
   event.preventDefault();

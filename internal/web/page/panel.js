@@ -273,15 +273,22 @@ function submit(answer) {
   act?.("answer", answer);
 }
 
+/** @type {Element | null} the control under the first click of a double click */
+let firstClicked = null;
+
 /**
- * Ignores the second click of a double click on a control that has taken the place of another. On Next it
- * counts once the step has appeared, which may turn out to be a question.
+ * Ignores the second click of a double click on a control that has taken the place of another, as when a notice
+ * moves the buttons, or that may have changed its meaning. On Next it counts once the step has appeared, which
+ * may turn out to be a question.
  * @param {MouseEvent} event
  */
 function ignoreDoubleClick(event) {
-  const control = event.target instanceof Element && event.target.closest("#next, #onward, #again, #welcome-buttons, #skip");
+  const control = event.target instanceof Element ? event.target.closest("a, button, summary") : null;
+  if (event.detail === 1) firstClicked = control;
+  if (event.detail < 2 || !control) return;
   const isNextStep = control === button("next") && steps.shown !== steps.pressedAt;
-  if (event.detail < 2 || !control || isNextStep) return;
+  const mayHaveChanged = control.closest("#next, #onward, #again, #welcome-buttons, #skip") && !isNextStep;
+  if (control === firstClicked && !mayHaveChanged) return;
   event.preventDefault();
   event.stopPropagation();
 }
@@ -295,7 +302,7 @@ export function connectPanel(send) {
     steps.pressedAt = steps.shown;
     send("next", "");
   });
-  part("panel").addEventListener("click", ignoreDoubleClick, true);
+  document.addEventListener("click", ignoreDoubleClick, true);
   onPress(button("check"), () => submit(field.value));
   field.addEventListener("keydown", ({ key }) => key === "Enter" && submit(field.value));
 }

@@ -6,7 +6,7 @@
 //
 // The name "work.SLOT" holds the work on one exercise or session, as the JSON of a StoredWork (types.d.ts),
 // or "" after a new start. Every later build must open it: testdata/storage-*.json are samples.
-// "discarded.SLOT" holds the work before that new start in the same form, for Undo, until the slot has work again.
+// "discarded.SLOT" holds the work before that new start in the same form, for Undo, until the next write.
 
 import { dismiss, notify } from "./notices.js";
 
@@ -89,7 +89,7 @@ export class Work {
   isPending = false;
   /** @type {StoredWork | undefined} the latest state */
   latest;
-  /** @type {StoredWork | undefined} the last state that the user has replaced, for Undo */
+  /** @type {StoredWork | undefined} the work before a new start, for Undo, until the next write */
   discarded;
   /** What the slot held when this tab last read or wrote it: its text, and its work. */
   #known = { text: "", work: /** @type {StoredWork | undefined} */ (undefined) };
@@ -129,6 +129,7 @@ export class Work {
 
   #load() {
     this.latest = readWork(this.#slot);
+    if (this.#read() !== this.#known.text) this.discarded = undefined; // another tab may have written since
     this.discarded ??= readWork(this.#slot, "discarded");
     this.#known = { text: this.latest ? this.#read() : "", work: this.latest };
   }
@@ -144,12 +145,18 @@ export class Work {
     else this.overwrite();
   }
 
+  /** Empties the slot, and keeps its work in discarded. Starting again without a write keeps the work of the first time. */
+  discard() {
+    this.discarded ??= this.latest;
+    this.update(undefined);
+  }
+
   /**
-   * Is like update, but keeps the replaced work in discarded. Starting again twice keeps the work of the first time.
+   * Is like update, and ends the chance to undo a new start.
    * @param {StoredWork | undefined} work
    */
   replace(work) {
-    this.discarded = this.latest ?? this.discarded;
+    this.discarded = undefined;
     this.update(work);
   }
 
@@ -163,7 +170,7 @@ export class Work {
       const isFull = error instanceof DOMException && error.name === "QuotaExceededError";
       if (text !== this.#read()) return this.fail(`its storage is ${isFull ? "full" : "blocked"}.`);
     }
-    const discarded = !this.latest && this.discarded ? JSON.stringify(this.discarded) : "";
+    const discarded = this.discarded ? JSON.stringify(this.discarded) : "";
     if (discarded !== storage.get("discarded." + this.#slot)) storage.set("discarded." + this.#slot, discarded);
     this.#known = { text, work: this.latest };
     this.#hasFailed = false;

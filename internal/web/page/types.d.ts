@@ -75,7 +75,7 @@ type FromWorker =
   | { type: "file"; name: string; data: Uint8Array<ArrayBuffer> }
   | { type: "state"; name: string; text: string }
   | { type: "saved"; files: Record<string, string>; error: string }
-  | { type: "work"; files: Record<string, string>; error: string }
+  | { type: "work"; files: Record<string, string>; error: string; hasNewWrite?: boolean }
   | { type: "stored" } // all work is reported
   | { type: "view" | "exercise"; json: string } // of a View or an Exercise
   | { type: "open"; kind: "lesson" | "exercise"; name: string }

@@ -133,9 +133,14 @@ test("work of the first format opens in each course, and no course changes that 
   await notifies("Your earlier work is restored");
 });
 
-test("work follows a corrected rubric, and the menu lists the work on other links", async () => {
-  const { page, says, choose, press, notifies, enter } = await profileWith("storage-2.json");
+test("a corrected rubric offers the earlier work, and the menu lists the work on other links", async () => {
+  const { page, says, choose, press, notifies, enter, shows } = await profileWith("storage-2.json");
   await page.goto(base + rubricLink("Set a to three."));
+  await says("Points: 0 of 7");
+  await shows("kv>");
+  await enter("SELECT 6 * 7000;", "42000");
+  assert.deepEqual(await page.locator("#actions button").allTextContents(), ["Continue it here"]);
+  await press("Continue it here");
   await says("Points: 7 of 7");
   await press("Start again");
   await says("Points: 0 of 7");
@@ -147,6 +152,82 @@ test("work follows a corrected rubric, and the menu lists the work on other link
   await says("Set a to tree.");
   await choose(/rubric.kv.*0\/7/);
   await says("another week");
+});
+
+test("a new homework with the same files opens empty", async () => {
+  const { page, says, notifies, enter, shows } = await newProfile();
+  const rows = packed("key,value\n" + Array.from({ length: 200 }, (_, i) => `k${i},${i}\n`).join(""));
+  const homework = (/** @type {number} */ n) => `${base}#run=exercise+hw.kv+--start&file=hw.kv:` +
+    `${packed(`# Add ${n}.\n# submission\n# task (7 points): added\nGET a => ${n}\n`)}&file=rows.csv:${rows}`;
+  for (const n of [41000, 42000]) {
+    await page.goto(homework(n));
+    await says(`Add ${n}.`);
+    await says("Points: 0 of 7");
+    await shows("kv>");
+    if (n === 42000) await notifies("another link");
+    await enter(`INCR a ${n}`, "committed");
+    await says("Points: 7 of 7");
+    assert.ok(await page.locator("#notice").isHidden());
+  }
+});
+
+test("the second click on Start again hits nothing that has moved there", async () => {
+  const { page, shows, enter, says, press, notifies } = await newProfile();
+  page.on("download", () => errors.push("a download"));
+  await page.goto(base + rubricLink("Set a to three."));
+  await shows("kv>");
+  await enter("PUT a 3", "committed");
+  await says("Points: 7 of 7");
+  await page.hover("#restart");
+  await page.mouse.down();
+  await page.mouse.up();
+  await notifies("started again");
+  await says("Points: 0 of 7");
+  // Which control is under the pointer now depends on the size of the window.
+  for (const control of ["#download", "#actions button", "#close"]) {
+    await page.hover(control);
+    await page.mouse.down({ clickCount: 2 });
+    await page.mouse.up({ clickCount: 2 });
+  }
+  await enter("SELECT 6 * 7000;", "42000");
+  await press("Undo");
+  await says("Points: 7 of 7");
+});
+
+test("in a frame, Undo lasts until the next write", async () => {
+  const { page } = await newProfile();
+  await page.goto(embed("allow-scripts allow-same-origin"));
+  const frame = page.frameLocator("iframe");
+  const { screen, shows, enter, press, notifies } = drive(page, frame);
+  const stored = (/** @type {string} */ text) =>
+    page.waitForFunction((part) => localStorage["conclave:/course/:work.session"]?.includes(part), text);
+  /** Starts again, and waits for the prompt without the given text. */
+  async function startAgain(/** @type {string} */ text) {
+    await press("Start again");
+    await screen().filter({ hasText: text }).first().waitFor({ state: "detached" });
+    await shows("kv>");
+    await frame.locator("#terminal").click();
+  }
+  await shows("kv>");
+  await frame.locator("#terminal").click();
+  await enter("PUT own 41999", "committed");
+  await startAgain("41999");
+  await press("Download as a script");
+  await notifies(/blocks downloads.*started again/);
+  await enter("HELP GET\nBACK\nGET probe", "GET probe");
+  await stored("GET probe");
+  await page.reload();
+  await shows("GET probe");
+  await notifies("started again");
+  await startAgain("GET probe");
+  await press("Undo");
+  await shows("PUT own 41999");
+
+  await startAgain("41999");
+  await enter("PUT other 1", "committed");
+  await frame.locator("#notice").waitFor({ state: "hidden" });
+  await page.reload();
+  await notifies(/^Your earlier work is restored.$/);
 });
 
 test("Undo survives a double click on Start again, and a second start", async () => {

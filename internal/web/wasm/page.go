@@ -38,6 +38,7 @@ func newPage() *webpage.Page {
 	_ = json.Unmarshal([]byte(worker.Get("place").String()), &page.Place) // without one, a lesson starts anew
 	if stored := worker.Get("work"); !stored.IsUndefined() {
 		page.StoredWork = stored.String()
+		numWrites = webpage.CountWrites(page.StoredWork)
 	}
 	return page
 }
@@ -127,6 +128,7 @@ func toPage(saved map[string]string) map[string]any {
 var (
 	foreground *session.Sessions // the sessions that the terminal shows, or nil
 	reported   [3]uint64         // the revision of the work that the page has
+	numWrites  int               // in that work
 
 	// isStoreCancelled means that a key or a job of the dashboard waits for reportWorkIfIdle to return.
 	isStoreCancelled bool
@@ -171,6 +173,10 @@ func reportWork() bool {
 	work := message{"type": "work", "files": toPage(saved), "error": ""}
 	if err != nil {
 		work["error"] = err.Error()
+	} else {
+		before := numWrites
+		numWrites = webpage.CountWrites(saved[sessionFile])
+		work["hasNewWrite"] = numWrites > before
 	}
 	worker.Call("send", work)
 	return reportScore(s)
