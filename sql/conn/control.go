@@ -2,6 +2,7 @@ package conn
 
 import (
 	"cmp"
+	"strings"
 
 	"conclave/engine"
 	"conclave/sql/exec"
@@ -215,8 +216,7 @@ func (c *Conn) release(name string) *sqlerr.Error {
 	return err
 }
 
-// rollbackTo returns to a savepoint. If the failure has ended the whole transaction, its error is
-// repeated, so that the client's retry loop sees the original SQLSTATE.
+// rollbackTo returns to a savepoint, unless the whole transaction has ended.
 func (c *Conn) rollbackTo(name string) *sqlerr.Error {
 	err := c.requireSavepoint("ROLLBACK TO SAVEPOINT", name)
 	if err != nil {
@@ -225,9 +225,8 @@ func (c *Conn) rollbackTo(name string) *sqlerr.Error {
 	if c.Txn.ID != 0 {
 		err = c.backend.Savepoint(engine.OpRollbackTo, name)
 	}
-	if failure := c.block.failure; failure != nil && (err != nil || c.Txn.ID == 0) {
-		repeated := *failure
-		return repeated.Advise("This error has ended the whole transaction: ROLLBACK, and retry.")
+	if c.block.failure != nil && (err != nil || c.Txn.ID == 0) {
+		return c.errWholeTxnEnded()
 	}
 	if err != nil {
 		return err
@@ -237,4 +236,19 @@ func (c *Conn) rollbackTo(name string) *sqlerr.Error {
 		_, err = c.backend.Run(exec.EmptyStatement(), "ROLLBACK TO "+parse.QuoteName(name))
 	}
 	return err
+}
+
+// errWholeTxnEnded returns the error of a ROLLBACK TO that cannot recover from the block's failure. It
+// repeats that failure, so that the client's retry loop sees the original SQLSTATE.
+//
+// The engine can also abort a transaction whose failure invites no retry, as when its coordinator crashes
+// after a division by zero. The client then gets 40001.
+func (c *Conn) errWholeTxnEnded() *sqlerr.Error {
+	failure := *c.block.failure
+	isAbortedByEngine := c.Txn.ID != 0
+	if isAbortedByEngine && !strings.HasPrefix(failure.State, "40") {
+		return sqlerr.New(sqlerr.SerializationFailure, "could not serialize access: the whole transaction was aborted").
+			Advise("No savepoint is left. ROLLBACK, and retry.")
+	}
+	return failure.Advise("This error has ended the whole transaction: ROLLBACK, and retry.")
 }

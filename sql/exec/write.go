@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/tooling"
 	"conclave/sql/bind"
 	"conclave/sql/catalog"
 	"conclave/sql/schema"
@@ -336,13 +337,14 @@ func (r *Executor) lostUniqueKey(op *engine.Op, err error) bool {
 		return false
 	}
 	w := r.writeOf(op.Key)
-	claimsUniqueKey := w != nil && (w.mustBeUnused() || w.isColumnOfNewRow())
-	if !claimsUniqueKey {
+	if w == nil || !w.claimsUniqueKey() {
 		return false
 	}
 	isConflict := errors.Is(err, engine.ErrConflict) && r.Txn.Options.Isolation == engine.Snapshot
 	return errors.Is(err, engine.ErrConditionFailed) || (isConflict && r.isStillTaken(w))
 }
+
+func (w *write) claimsUniqueKey() bool { return w.mustBeUnused() || w.isColumnOfNewRow() }
 
 // isColumnOfNewRow reports whether w is one column of an inserted row with LAYOUT COLUMNS. It may be
 // written before the column of the primary key, and its key exists only if the row does.
@@ -511,8 +513,17 @@ func (r *Executor) opFor(w *write) engine.Op {
 		}
 	case w.exists:
 		op.Kind, op.Value = engine.OpPut, w.new
+		if w.claimsUniqueKey() && r.mayRecoverFromDuplicate() {
+			op.Filter = tooling.UniqueClaim{}
+		}
 	}
 	return op
+}
+
+// mayRecoverFromDuplicate reports whether a connection can return to a savepoint after lostUniqueKey. Without
+// a savepoint, the write conflict may as well abort the transaction.
+func (r *Executor) mayRecoverFromDuplicate() bool {
+	return r.Env.IsClient && r.Txn.Options.Isolation == engine.Snapshot && r.Txn.HasSavepoint()
 }
 
 // finish is the last step: it reports the writes to the catalog.

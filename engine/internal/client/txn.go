@@ -267,7 +267,8 @@ func (t *Txn) SetReadOnly() error {
 // RenewSnapshot moves the snapshot to the present, under the same condition as SetIsolation. It
 // reports whether the snapshot is then at the present.
 func (t *Txn) RenewSnapshot() bool {
-	if t.options.HasAsOf || t.options.Locking {
+	// An aborted transaction reports its cause only once, so that is left to its next operation.
+	if t.options.HasAsOf || t.options.Locking || !t.isUsable() {
 		return false
 	}
 	if t.start == t.clients.sched.World.Shared.Oracle.Now(t.node) {

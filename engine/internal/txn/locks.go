@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/slab"
+	"conclave/engine/tooling"
 	"conclave/engine/view"
 )
 
@@ -193,6 +194,10 @@ func (s *statement) handleLockReply(m *msg.LockReply, out *effect.List) {
 	s.Close(out)
 	t.wasProbed = t.wasProbed || m.Overtook // the overtaken requests now wait for this one (L10)
 	if t.lockState.parent != "" && !s.takeParent(m, out) {
+		return
+	}
+	if m.Failure.Code == msg.NewerVersion && s.op.Filter == (tooling.UniqueClaim{}) {
+		s.stopWaiting(m.Failure, out)
 		return
 	}
 	if m.Failure.Code != msg.None {
