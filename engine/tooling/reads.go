@@ -28,3 +28,26 @@ type IndexFilter interface {
 	// for any other key.
 	RowOf(entry string) (rowKey string, isEntry bool)
 }
+
+// SizedFilter is a further method that an engine.RowFilter has if it keeps memory alive. The
+// history holds the filter, and charges that memory to its budget.
+type SizedFilter interface {
+	// Allocations returns the memory of the statement's parameters and of its plan. Either may be nil.
+	Allocations() (parameters, plan *Allocation)
+}
+
+// Allocation is memory that the filters of many reads can share.
+type Allocation struct {
+	Bytes int
+	// ChargedUntil belongs to the history. It does not charge Bytes again before it has spent that
+	// much in all.
+	ChargedUntil int64
+}
+
+// Allocations implements SizedFilter.
+func (p *PartialRead) Allocations() (parameters, plan *Allocation) {
+	if sized, isSized := p.Filter.(SizedFilter); isSized {
+		return sized.Allocations()
+	}
+	return nil, nil
+}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/tooling"
 	"conclave/sql/bind"
 	"conclave/sql/builtin"
 	"conclave/sql/schema"
@@ -37,6 +38,25 @@ type predicate struct {
 type statementInputs struct {
 	args    []types.Value // the values of the parameters
 	context builtin.Context
+	// argsAllocation is the memory of args, and planAllocation that of the plan, which has the terms.
+	argsAllocation tooling.Allocation
+	planAllocation *tooling.Allocation
+}
+
+func (r *Executor) newStatementInputs() *statementInputs {
+	in := &statementInputs{args: slices.Clone(r.args), context: r.context, planAllocation: r.plan.Allocation}
+	in.context.Poller = noLongWork{}
+	in.argsAllocation.Bytes = valueSize*len(r.args) + totalLength(r.args)
+	// The arguments of a cached plan are literals, which can point into the statement's source.
+	if r.cached != nil {
+		in.argsAllocation.Bytes += len(r.Statement.Source)
+	}
+	return in
+}
+
+// Allocations implements tooling.SizedFilter.
+func (in *statementInputs) Allocations() (parameters, plan *tooling.Allocation) {
+	return &in.argsAllocation, in.planAllocation
 }
 
 type slotValue struct {
@@ -76,8 +96,7 @@ func (r *Executor) mayBeSkipped(s *scan) bool {
 
 func (r *Executor) newPredicate(relation *bind.Relation, terms []*bind.Expr) *predicate {
 	if r.inputs == nil {
-		r.inputs = &statementInputs{args: slices.Clone(r.args), context: r.context}
-		r.inputs.context.Poller = noLongWork{}
+		r.inputs = r.newStatementInputs()
 	}
 	p := &predicate{table: relation.Table, row: relation.Range, terms: terms, statementInputs: r.inputs}
 	p.copyOuterSlots(r, terms)

@@ -425,7 +425,7 @@ func (r *Executor) buildPlan() plan.Plan {
 	if cache != nil && cache.add(r, bound) {
 		return r.cached.plan
 	}
-	planned := plan.Build(bound, !r.Catalog.Shared)
+	planned := r.newPlan(bound)
 	if p != nil {
 		p.plan, p.zone = planned, r.Env.Zone
 		p.Params = bound.Params

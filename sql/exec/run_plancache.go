@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"conclave/engine/tooling"
 	"conclave/sql/bind"
 	"conclave/sql/parse"
 	"conclave/sql/plan"
@@ -59,6 +60,13 @@ func (r *Executor) maySharePlan() bool {
 	return hasShape && !r.Txn.HasAddedLabels()
 }
 
+// newPlan plans a statement that has just been bound.
+func (r *Executor) newPlan(bound *bind.Statement) plan.Plan {
+	p := plan.Build(bound, !r.Catalog.Shared)
+	p.Allocation = &tooling.Allocation{Bytes: parse.EstimateMemory(r.Statement.Source)}
+	return p
+}
+
 // planCache returns the cache in which the statement's plan can be kept, or nil.
 func (r *Executor) planCache() *plans {
 	if r.Plans == nil || !r.maySharePlan() || r.Statement.Explain || r.Statement.Params > 0 ||
@@ -107,7 +115,7 @@ func (c *plans) add(r *Executor, bound *bind.Statement) bool {
 	}
 	e := &cachedPlan{shape: shape, env: r.envKey()}
 	e.literals, r.args = bind.Parameterize(bound, r.Statement, &e.shape)
-	e.plan, r.cached = plan.Build(bound, !r.Catalog.Shared), e
+	e.plan, r.cached = r.newPlan(bound), e
 	i := c.find(r) // an entry for an earlier schema is replaced
 	if i < 0 {
 		i = c.added % len(c.entries)

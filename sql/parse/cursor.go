@@ -39,6 +39,7 @@ const (
 // first error it sees only the end of input.
 type parser struct {
 	lexer
+	input    string     // the whole source
 	st       *Statement // the outermost statement
 	depth    int        // the nesting of queries
 	isStored bool       // the text is a table's stored schema

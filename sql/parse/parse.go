@@ -117,6 +117,7 @@ func run(l lexer, isStored bool) (*Statement, *Error) {
 func (p *parser) run(l *lexer, isStored bool) (*Statement, *Error) {
 	defer p.reset()
 	p.lexer, p.isStored = *l, isStored
+	p.input = l.rest
 	p.parse()
 	if p.err != nil {
 		again := parser{lexer: *l, isStored: isStored, trackWanted: true}
@@ -125,6 +126,7 @@ func (p *parser) run(l *lexer, isStored bool) (*Statement, *Error) {
 	}
 	// If the source is already canonical, sharing it saves an allocation.
 	st := p.st
+	st.Source = l.rest
 	st.Text = l.rest
 	if string(p.text) != l.rest {
 		st.Text = string(p.text)

@@ -53,7 +53,7 @@ func (p *parser) prepare(st *Statement) {
 // body parses a statement inside a utility statement. It runs on its own, so it collects its
 // parameters and locking clauses in place of the outermost statement.
 func (p *parser) body(parse func(*parser, *Statement)) *Statement {
-	outer, body, from := p.st, &Statement{Limit: -1}, len(p.text)
+	outer, body, from := p.st, &Statement{Source: p.input, Limit: -1}, len(p.text)
 	p.st = body
 	parse(p, body)
 	p.st = outer

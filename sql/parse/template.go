@@ -80,6 +80,7 @@ func isPlainLine(s string) bool {
 // canCopy reports whether st has only the clauses that instantiate copies.
 func canCopy(st *Statement) bool {
 	rest := *st
+	rest.Source = ""
 	rest.Kind, rest.Text, rest.Table, rest.Params, rest.Refs, rest.Nodes = 0, "", Name{}, 0, 0, nil
 	rest.Items, rest.From, rest.Where, rest.Columns, rest.Rows = nil, nil, nil, nil, nil
 	rest.Order, rest.Limit, rest.LimitBy, rest.Locking, rest.HasLocks = nil, 0, nil, Locking{}, false
@@ -191,6 +192,7 @@ func (t *template) instantiate(src string, at Pos, literals []literal) *Statemen
 	st := &s.Statement
 	st.Kind, st.Params, st.Refs, st.Limit = old.Kind, old.Params, old.Refs, old.Limit
 	st.Locking, st.HasLocks, st.Nodes = old.Locking, old.HasLocks, c.nodes
+	st.Source = src
 	st.Text, st.Table = c.text(src), c.name(old.Table)
 	st.Where, st.LimitBy = c.expr(old.Where), c.expr(old.LimitBy)
 	st.GroupBy, st.Offset, st.Distinct = c.exprs(old.GroupBy), c.expr(old.Offset), old.Distinct

@@ -78,6 +78,7 @@ type Statement struct {
 	Kind    Kind
 	Explain bool
 	Text    string // canonical, on one line, without the ;
+	Source  string // the text as it was parsed, into which names and literals point
 	Table   Name   // the target, or the first table of a SELECT
 	Params  int    // the largest n of a parameter $n
 	Refs    int    // the number of column references and aggregates in its expressions

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"conclave/engine/tooling"
 	"conclave/sql/bind"
 	"conclave/sql/internal/lazymap"
 	"conclave/sql/schema"
@@ -20,6 +21,8 @@ type Plan struct {
 	SemiJoins map[*bind.Query]*SemiJoin
 	// Scanned is one of the tables whose rows the statement searches, or nil if there is none.
 	Scanned *schema.Table
+	// Allocation is the memory of the plan with its trees and their source. The executor sets it.
+	Allocation *tooling.Allocation
 }
 
 // Node is an operator: a pointer to one of the types below, or a *bind.Relation without inputs.

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/check"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
+	"conclave/engine/tooling"
 	"conclave/engine/view"
 )
 
@@ -111,6 +112,48 @@ func TestInvariantsKeepNothingOfEndedTransactions(t *testing.T) {
 		}
 		if st.resetMonitors(nil); st.invariants != nil {
 			t.Errorf("%s: the history is still read without an invariant", name)
+		}
+	}
+}
+
+// planFilter is the filter of a statement without parameters.
+type planFilter struct{ plan *tooling.Allocation }
+
+func (planFilter) Matters(string, *string, *string) bool { return true }
+
+func (f planFilter) Allocations() (parameters, plan *tooling.Allocation) { return nil, f.plan }
+
+func TestBudgetCountsPlansOfFilters(t *testing.T) {
+	const planBytes, numTxns = 1 << 10, 20 * chunkSize
+	shared := &tooling.Allocation{Bytes: planBytes}
+	for _, isShared := range []bool{true, false} {
+		st := newStore()
+		st.SetMaxBytes(numTxns * planBytes / 4)
+		for id := base.TxnID(1); id <= numTxns; id++ {
+			filter := planFilter{shared}
+			if !isShared {
+				filter.plan = &tooling.Allocation{Bytes: planBytes}
+			}
+			log := st.Begin(&txn.Txn{ID: id})
+			log.RecordOp(&txn.Op{Kind: view.OpGet, Filter: &tooling.PartialRead{Filter: filter}}, &txn.Reply{}, 1)
+			st.End(&log, id, check.Committed, base.TS(id), 1)
+		}
+		count, _, _ := st.Span()
+		if (isShared && count != numTxns) || (!isShared && count > numTxns/4) {
+			t.Errorf("the plan is shared: %t; the history has %d transactions", isShared, count)
+		}
+	}
+}
+
+func TestFiltersCanMakeATransactionOversize(t *testing.T) {
+	st := newStore()
+	st.SetMaxBytes(1 << 20)
+	log := st.Begin(&txn.Txn{ID: 1})
+	for _, want := range []int{0, 0, 1} {
+		filter := planFilter{&tooling.Allocation{Bytes: 1 << 18}}
+		log.RecordOp(&txn.Op{Kind: view.OpGet, Filter: filter}, &txn.Reply{}, 1)
+		if got := st.OversizeTxns(); got != want {
+			t.Errorf("got %d oversize transactions, want %d", got, want)
 		}
 	}
 }

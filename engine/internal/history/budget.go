@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine/internal/txn"
 	"conclave/engine/operation"
+	"conclave/engine/tooling"
 )
 
 // A limit on the number of transactions does not bound the size of the history, because one scan or
@@ -12,8 +13,9 @@ import (
 //
 //   - The oldest chunks of transactions are dropped when the newer ones have spent the budget.
 //   - If the newest chunk or a single log record exceeds it, the history starts again, empty.
-//   - An oversize transaction, which needs more than a sixteenth of it, loses its operations. The
-//     checker still learns from the decision log which versions it installed.
+//   - An oversize transaction loses its operations: one whose keys and values need more than a
+//     sixteenth of the budget, or whose filters need more than half. The checker still learns from
+//     the decision log which versions it installed.
 
 // budget bounds the bytes of a history. Its sizes are estimates.
 type budget struct {
@@ -104,15 +106,34 @@ func (l *TxnLog) charge(op *txn.Op, reply *txn.Reply) bool {
 		bytes += (len(*op.Keys) - len(reply.Pairs)) * (itemBytes + len(op.Key))
 	}
 	b := l.chunk.budget
-	if int64(l.bytes)+int64(bytes) > b.max/16 {
+	filterBytes := 0
+	if sized, isSized := op.Filter.(tooling.SizedFilter); isSized {
+		parameters, plan := sized.Allocations()
+		filterBytes = b.takeUncharged(parameters) + b.takeUncharged(plan)
+	}
+	hasLargeData := int64(l.bytes)+int64(bytes) > b.max/16
+	hasLargeFilters := int64(l.filterBytes)+int64(filterBytes) > b.max/2
+	if hasLargeData || hasLargeFilters {
 		hasWritten := operation.Of(op.Kind).Writes() || slices.ContainsFunc(l.txn().Ops, b.writesData)
 		l.chunk.oversize = append(l.chunk.oversize, oversizeTxn{l.txn().ID, hasWritten})
 		l.txn().Ops, l.bytes = nil, oversize
 		return false
 	}
 	l.bytes += int32(bytes)
-	b.spent += int64(bytes)
+	l.filterBytes += int32(filterBytes)
+	b.spent += int64(bytes + filterBytes)
 	return true
+}
+
+// takeUncharged returns the bytes of an allocation, which may be nil, unless they have been charged
+// recently. A plan that stays in use is charged again after each sixteenth of the budget, because
+// the chunk that has paid for it is dropped before the later ones that share it.
+func (b *budget) takeUncharged(a *tooling.Allocation) int {
+	if a == nil || b.spent < a.ChargedUntil {
+		return 0
+	}
+	a.ChargedUntil = b.spent + int64(a.Bytes) + b.max/16
+	return a.Bytes
 }
 
 // OversizeTxns returns the number of transactions in the history whose operations were not kept.

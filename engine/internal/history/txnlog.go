@@ -73,10 +73,11 @@ func levelOf(o *txn.Options) check.Level {
 
 // TxnLog records what the client of an open transaction sees. The zero value records nothing.
 type TxnLog struct {
-	chunk      *chunk
-	index      int32           // in the chunk
-	bytes      int32           // charged to the budget, or oversize
-	savepoints *txn.Savepoints // positions in its operations; nil before the first
+	chunk       *chunk
+	index       int32           // in the chunk
+	bytes       int32           // charged to the budget for keys and values, or oversize
+	filterBytes int32           // charged to the budget for filters
+	savepoints  *txn.Savepoints // positions in its operations; nil before the first
 }
 
 func (l *TxnLog) txn() *check.Txn { return &l.chunk.live[l.index] }
@@ -310,7 +311,8 @@ func (l *TxnLog) RecordOp(op *txn.Op, reply *txn.Reply, snapshot base.TS) {
 	case op.Kind.OnSavepoint():
 		ops = l.applySavepointOp(op)
 	}
-	for i := len(l.txn().Ops); op.Filter != nil && i < len(ops); i++ {
+	filtersReads := op.Filter != nil && !d.IsBlindWrite()
+	for i := len(l.txn().Ops); filtersReads && i < len(ops); i++ {
 		ops[i].Filter = op.Filter
 	}
 	l.txn().Ops = ops

@@ -83,11 +83,21 @@ func (c *connection) answerQuery(st *conn.Statement, result conn.Result, isLast 
 // what follows the statement.
 func (c *connection) parseNext(query, unparsed, text string) (*conn.Statement, string, *sqlerr.Error) {
 	withComments, rest := cutWithComments(unparsed, text)
-	st, err := conn.ParseAt(text, conn.SourceOf(query, text, rest), c.server.db)
+	st, err := conn.ParseAt(detach(text, query), conn.SourceOf(query, text, rest), c.server.db)
 	if err == nil {
-		st.Text = withComments
+		st.Text = detach(withComments, query)
 	}
 	return st, rest, err
+}
+
+// detach returns a part of a query, as a copy if the query is much longer. The history keeps statements,
+// and would otherwise keep the whole query with each.
+func detach(part, query string) string {
+	const maxExcess = 256
+	if len(query)-len(part) > maxExcess {
+		return strings.Clone(part)
+	}
+	return part
 }
 
 // admitQuery checks the text of a query, and charges for its trees.
