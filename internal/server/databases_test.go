@@ -1,6 +1,7 @@
 package server
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -95,6 +96,22 @@ func TestCreateDatabaseHidesNoTablesOfAClient(t *testing.T) {
 		}
 		if err := execIn(t, in, "postgres", "CREATE DATABASE other"); err != nil {
 			t.Error(err)
+		}
+	}
+}
+
+func TestSettingsOfADumpNameTheirLine(t *testing.T) {
+	for _, line := range []string{
+		`ALTER DATABASE shop SET "TimeZone" TO 'Europe/Paris'`, "ALTER ROLE ann IN DATABASE shop SET work_mem TO '1MB'",
+	} {
+		path := filepath.Join(t.TempDir(), "dump.sql")
+		if err := os.WriteFile(path, []byte("CREATE DATABASE shop;\n"+line+";\n\\connect shop\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		_, err := start(repl.Process(nil), Options{Listen: "0", Init: []string{path}})
+		if got := fmt.Sprint(err); !strings.Contains(got, "dump.sql:2: ") || !strings.Contains(got, "Delete this line") ||
+			strings.Contains(got, "--upstream") {
+			t.Errorf("%s: got %s", line, got)
 		}
 	}
 }

@@ -70,7 +70,12 @@ func (s *scriptSession) Exec(st statement.Statement, data string) error {
 			}
 		}
 		s.input.load(data)
-		if err := s.c.handleQuery(text); err != nil {
+		err := s.c.handleQuery(text)
+		if err != nil && sqlerr.IsUnsupported(err) && statement.ConfiguresDatabase(text) {
+			return fmt.Errorf("%s Delete this line, and let clients choose such settings, as with PGOPTIONS. (SQLSTATE %s)",
+				err.What, err.State)
+		}
+		if err != nil {
 			return scriptError(err)
 		}
 		s.c.flush()

@@ -42,6 +42,17 @@ func setsDefaultIsolation(text string) bool {
 	return false
 }
 
+// ConfiguresDatabase reports whether a statement is ALTER DATABASE or ALTER ROLE ... IN DATABASE, with which
+// pg_dump -C restores the settings of a database.
+func ConfiguresDatabase(text string) bool {
+	w := words{scanner: parse.NewScanner(text, false)}
+	w.advance()
+	if !w.accept("ALTER") {
+		return false
+	}
+	return w.accept("DATABASE") || (w.accept("ROLE", "USER") && w.skipPast("DATABASE"))
+}
+
 // skipPast skips the tokens up to and including a keyword, and reports whether it has found that.
 func (w *words) skipPast(keyword string) bool {
 	for ; !w.atEnd; w.advance() {

@@ -27,6 +27,7 @@ type Script struct {
 	counted, breaks    int // text[:counted] has that many line breaks
 	notes              []string
 	database           string // of the latest \connect that has named one
+	connectPlace       string // the file and the line of the first \connect, or ""
 }
 
 // NewScript returns a reader of a file's contents. A byte order mark selects UTF-16, which
@@ -65,6 +66,11 @@ func (s *Script) Run(session Session) error {
 	if bad := textfile.Check([]byte(s.text)); bad != nil {
 		return fmt.Errorf("%s:%d: %s", s.name, bad.Line, bad.Message())
 	}
+	if _, canConnect := session.(Connector); !canConnect {
+		if err := s.checkHasNoConnect(); err != nil {
+			return err
+		}
+	}
 	s.session = session
 	for {
 		st, ok, err := s.next(session.HasEscapes())
@@ -84,6 +90,19 @@ func (s *Script) Run(session Session) error {
 			return fmt.Errorf("%s: %w", s.place(st.Offset), err)
 		}
 	}
+}
+
+// checkHasNoConnect returns an error if the script has a \connect. It runs nothing, because the CREATE DATABASE
+// before that command would leave a database on the user's server.
+func (s *Script) checkHasNoConnect() error {
+	ahead := *s
+	for range ahead.statements {
+	}
+	if ahead.connectPlace == "" {
+		return nil
+	}
+	return fmt.Errorf(`%s: \connect does not work with --upstream, so nothing in the file was run: `+
+		"run pg_dump without -C, or run the file with psql -f", ahead.connectPlace)
 }
 
 // Notes reads the script without running it, and returns a note for each command of psql that Run
@@ -162,6 +181,7 @@ func commandOffset(text string, hasEscapes bool) int {
 func (s *Script) handleCommand(c command, offset int) error {
 	switch {
 	case c.isConnect():
+		s.connectPlace = cmp.Or(s.connectPlace, s.place(offset))
 		return s.connect(c)
 	case !slices.Contains(harmlessCommands, c.name):
 		return errNeedsPsql(c)

@@ -3,6 +3,7 @@ package statement
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -89,8 +90,12 @@ func TestScriptCommands(t *testing.T) {
 	if got := fmt.Sprint(NewScript("x.sql", text).Notes()); got != want {
 		t.Errorf("got %s", got)
 	}
-	upstream := struct{ Session }{new(recorder)} // it is no Connector
+	ran := new(recorder)
+	upstream := struct{ Session }{ran} // it is no Connector
 	if err := NewScript("x.sql", text).Run(upstream); !strings.HasPrefix(fmt.Sprint(err), `x.sql:5: \connect`) {
 		t.Errorf("got %v", err)
+	}
+	if !reflect.DeepEqual(ran, new(recorder)) {
+		t.Errorf("statements have run before the refusal: %v", ran)
 	}
 }
