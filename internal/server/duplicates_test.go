@@ -32,7 +32,6 @@ INSERT INTO jobs (id) VALUES (1), (2), (3)`
 // The verdicts on a program.
 const (
 	passes = "passes"
-	warns  = "warns"
 	fails  = "fails"
 )
 
@@ -103,28 +102,36 @@ var correctRetriers = []retrier{
 		script: "UPDATE jobs SET state = 'done', tries = tries + 1 WHERE id = (" + claim + ") RETURNING id?; " + record},
 	{name: "worker that waits for its lock", script: next + " FOR UPDATE?; " + finish + "; " + debit, requests: 3},
 	{name: "worker without a lock", script: next + "?; DELETE FROM jobs WHERE id = {read}; " + record, requests: 3},
-	{name: "worker that picks in its UPDATE", requests: 3, want: warns,
+	{name: "worker that picks in its UPDATE", requests: 3,
 		script: "UPDATE jobs SET state = 'done' WHERE id = (" + next + ")?; " + debit},
 	{name: "23505 after a lock", script: useKey + "; " + debit, later: read + " FOR UPDATE; " + useKey + "; " + debit, requests: 2},
 	{name: "constant after a lock", script: "UPDATE accounts SET plan = 'pro'", later: read + "; UPDATE accounts SET plan = 'pro'"},
 	{name: "a part of it before the retry", script: useKey + "; " + debit, between: debit},
 	{name: "a part of it after a lookup", script: useKey + "; " + debit, lookup: findKey, later: debit, requests: 2},
-	{name: "another kind of request", script: note + "; " + debit, later: record + "; " + debit, want: warns},
-	{name: "loader", script: "INSERT INTO ledger (n) VALUES ({request}) RETURNING id", requests: 3, goesOn: true},
+	{name: "another kind of request", script: note + "; " + debit, later: record + "; " + debit},
+	{name: "loader", script: "INSERT INTO ledger (n) VALUES ({request}) RETURNING id", requests: 3, goesOn: true,
+		wantText: "No retry was recognized."},
 	{name: "each account", script: "UPDATE accounts SET balance = balance + 1 WHERE id = {request}", requests: 2, goesOn: true},
 	{name: "guard by state", script: "UPDATE jobs SET state = 'done' WHERE id = 1 AND state = 'new'?; " + debit},
 	{name: "guard by version", script: "UPDATE accounts SET balance = balance - 30, version = 2 WHERE id = 1 AND version = 1"},
-	{name: "replacement", script: "DELETE FROM tags WHERE account = 1; INSERT INTO tags VALUES (1, 'a')", wantUpstream: warns},
-	{name: "COALESCE", script: "UPDATE accounts SET plan = coalesce(plan, 'free') WHERE id = 1", wantUpstream: warns},
-	{name: "batches", requests: 3, wantUpstream: warns,
+	{name: "replacement", script: "DELETE FROM tags WHERE account = 1; INSERT INTO tags VALUES (1, 'a')"},
+	{name: "COALESCE", script: "UPDATE accounts SET plan = coalesce(plan, 'free') WHERE id = 1"},
+	{name: "batches", requests: 3,
 		script: "UPDATE jobs SET tries = tries + 1 WHERE id IN (SELECT id FROM jobs WHERE tries = 0 ORDER BY id LIMIT 1)"},
 	{name: "ignored table", script: "UPDATE accounts SET plan = 'pro'; " + record, ignore: "public.Ledger"},
-	{name: "ignored column", script: "UPDATE accounts SET plan = 'pro', version = version + 1", ignore: "accounts.version"},
+	{name: "ignored column", script: "UPDATE accounts SET plan = 'pro', version = version + 1", ignore: "accounts.version",
+		wantText: "Its only certain repetitions are those of --ignore."},
+	{name: "minus zero", script: "UPDATE accounts SET balance = balance - 0", wantText: "show no certain repetition"},
+	{name: "negative default", script: "UPDATE accounts SET balance = COALESCE(balance, -1)"},
+	{name: "settlement", script: "UPDATE accounts SET balance = balance + version, version = 0"},
+	{name: "guard by CASE",
+		script: "UPDATE accounts SET balance = CASE WHEN plan IS NULL THEN balance - 30 ELSE balance END, plan = 'pro'"},
+	{name: "upsert that adds zero", script: upsert + "(7, 0)" + onID + "accounts.balance + excluded.balance"},
 }
 
 var wrongRetriers = []retrier{
 	{name: "ledger with the new balance", script: debit + " RETURNING balance; INSERT INTO ledger (n) VALUES ({read})",
-		wantText: "pass --ignore accounts.balance.\n"},
+		wantText: "pass --ignore accounts.balance.\n  That stops checking accounts.balance"},
 	{name: "new key", script: newKey + orIgnore + "; " + debit, wantText: "--ignore payments --ignore accounts.balance"},
 	{name: "new key by SELECT", script: "SELECT 1 FROM payments WHERE key = {new}!; " + newKey + "; " + debit},
 	{name: "new key after the update", script: debit + "; " + newKey, requests: 2},
@@ -137,6 +144,8 @@ var wrongRetriers = []retrier{
 	{name: "names of an ORM",
 		script: `UPDATE public."accounts" AS a SET "balance" = (a."balance" - 30) WHERE (a."id" = 1 AND a.balance >= 30)`},
 	{name: "upsert that adds", script: upsert + "(7, 5)" + onID + "accounts.balance + excluded.balance"},
+	{name: "parameter with casts",
+		script: "UPDATE accounts SET balance = (COALESCE(accounts.balance, 0)::int - CAST({request} AS int)) WHERE id = 1"},
 	{name: "append", script: "UPDATE jobs SET state = state || '!' WHERE id = 1"},
 	{name: "after a deadlock", script: debit, fault: "deadlock EVERY 2"},
 	{name: "after a conflict", script: debit, fault: "conflict EVERY 2"},
@@ -157,13 +166,13 @@ var wrongRetriers = []retrier{
 	{name: "update of its own new row", script: "SELECT count(*) FROM payments WHERE amount > 0; " + newKey +
 		"; UPDATE payments SET amount = 0 WHERE key = {new}; " + debit},
 	// This cannot be told from a loop that empties the table.
-	{name: "DELETE of the first row", script: "DELETE FROM jobs WHERE id = (SELECT min(id) FROM jobs)", want: warns},
+	{name: "DELETE of the first row", script: "DELETE FROM jobs WHERE id = (SELECT min(id) FROM jobs)", want: passes},
 	{name: "another column is ignored", script: debit, ignore: "accounts.version"},
 	{name: "EXECUTE", script: "PREPARE pay (int) AS UPDATE accounts SET balance = balance - $1 WHERE id = 1; EXECUTE pay (30)"},
-	{name: "upsert of what was read", script: read + "; " + upsert + "(1, {less})" + onID + "excluded.balance", wantUpstream: warns},
-	{name: "update in WITH", script: "WITH u AS (" + debit + " RETURNING balance) SELECT balance FROM u", wantUpstream: warns},
+	{name: "upsert of what was read", script: read + "; " + upsert + "(1, {less})" + onID + "excluded.balance", wantUpstream: passes},
+	{name: "update in WITH", script: "WITH u AS (" + debit + " RETURNING balance) SELECT balance FROM u", wantUpstream: passes},
 	// A counter cannot be told from the number of the next request.
-	{name: "counter as a key", script: "INSERT INTO payments VALUES ('p' || {attempt}::int, 30); " + debit, want: warns},
+	{name: "counter as a key", script: "INSERT INTO payments VALUES ('p' || {attempt}::int, 30); " + debit, want: passes},
 }
 
 func TestDuplicates(t *testing.T) { testRetriers(t, nil) }
@@ -182,10 +191,10 @@ func testRetriers(t *testing.T, upstream *string) {
 					want = cmp.Or(p.wantUpstream, want)
 				}
 				report, got := p.serve(t, upstream), passes
-				if strings.Contains(report.Warnings, "possible duplicate") && report.Fails {
+				if strings.Contains(report.Warnings, "possible duplicate") {
 					got = fails
-				} else if report.Warnings != "" && !report.Fails {
-					got = warns
+				} else if !strings.Contains(report.Warnings, "The rows were not checked") {
+					got = "says nothing"
 				}
 				if got != want || report.Fails != (want == fails) || !strings.Contains(report.Warnings, p.wantText) {
 					t.Errorf("it %s, want that it %s with %q:\n%s", got, want, p.wantText, report.Warnings)

@@ -174,7 +174,7 @@ func (db *DB) runCheck(level Level, client Client) (string, *sqlerr.Error) {
 		found.anomalies = append(found.anomalies, describer.describeAnomaly(a))
 	}
 	found.addLimits(verdict.LimitsOfSearch(search)...)
-	return found.text(level, true) + db.faults.Duplicates(), nil
+	return found.text(level, true) + db.faults.LostAnswers(), nil
 }
 
 // checkCopy checks a copy of the history, and releases the mutex meanwhile.

@@ -36,8 +36,11 @@ type duplicates struct {
 	// watchesReads says that a plain query, as of a view, made the changes of a suspect.
 	watchesReads bool
 
-	repeats    []*suspect // those with a candidate that has repeated a change
-	sinceReset int        // the index of the first repeat after the latest reset
+	// listed has the first maxListed suspects, and as many later ones with a candidate that has repeated a change.
+	listed      []*suspect
+	numUnlisted int // the other suspects
+	// These are len(listed) and numUnlisted at the latest reset.
+	numListedAtReset, numUnlistedAtReset int
 }
 
 // Moment is a point in time, ordered relative to ambiguous commits and to statements that empty a
@@ -55,17 +58,15 @@ type suspect struct {
 	attempt    *attempt // nil once the search has dropped it
 	ended      Moment
 	candidates []*candidate // in the order of their ends
-	isListed   bool         // in duplicates.repeats
+	isListed   bool         // in duplicates.listed
 }
 
 // resemblance says how sure it is that a transaction is the retry of a suspect.
 type resemblance uint8
 
 const (
-	// otherValues means that it begins with other values, which may be a key or belong to another request.
-	otherValues resemblance = iota
 	// otherKeys means that it has other random keys. It is the retry only if the suspect's keys are never used again.
-	otherKeys
+	otherKeys resemblance = iota
 	sameValues
 	// refusedKey means that it has sent an INSERT of the suspect again, and has met its row.
 	refusedKey
@@ -78,6 +79,7 @@ type candidate struct {
 	numSkipped  int     // the leading statements that only it, or only the suspect, has
 	isReused    []*bool // for each key of the suspect that it has replaced
 	repetitions []repetition
+	hasIgnored  bool // it has further repetitions, which --ignore allows
 }
 
 // couldBeRetriedAt reports whether a transaction that begins at start can be a retry of s.
@@ -102,9 +104,9 @@ func (s *suspect) retry() *candidate {
 
 // outranks reports whether c is more likely to be the retry than an earlier candidate.
 func (c *candidate) outranks(earlier *candidate) bool {
-	rank := map[resemblance]int{otherValues: 0, otherKeys: 1, sameValues: 1, refusedKey: 2}
-	if rank[c.resemblance] != rank[earlier.resemblance] {
-		return rank[c.resemblance] > rank[earlier.resemblance]
+	isRefused, wasRefused := c.resemblance == refusedKey, earlier.resemblance == refusedKey
+	if isRefused != wasRefused {
+		return isRefused
 	}
 	return c.numSkipped < earlier.numSkipped
 }
@@ -112,7 +114,8 @@ func (c *candidate) outranks(earlier *candidate) bool {
 func (d *duplicates) reset() {
 	d.dropSuspects()
 	d.watchUntil = time.Time{}
-	d.sinceReset = len(d.repeats)
+	d.numListedAtReset = len(d.listed)
+	d.numUnlistedAtReset = d.numUnlisted
 }
 
 // moment returns the present moment. It reads the clock only during a window.
@@ -158,8 +161,13 @@ func emptiesTable(st Statement) bool {
 
 // observe takes a finished transaction, which may be a retry, and may be ambiguous itself.
 func (d *duplicates) observe(t *Txn) {
-	isSuspect := t.ambiguous && t.hasChanges()
-	if t.hasDDL || (!isSuspect && !t.start.isWatched()) {
+	var own *suspect
+	if t.ambiguous && t.hasChanges() {
+		own = &suspect{txn: t}
+		d.numUnlisted++
+		d.list(own, maxListed)
+	}
+	if t.hasDDL || (own == nil && !t.start.isWatched()) {
 		return
 	}
 	a := newAttempt(t)
@@ -185,8 +193,17 @@ func (d *duplicates) observe(t *Txn) {
 			}
 		}
 	}
-	if isSuspect {
-		d.add(a, keys)
+	if own != nil {
+		d.add(own, a, keys)
+	}
+}
+
+// list keeps a suspect for the report, unless that has limit suspects already.
+func (d *duplicates) list(s *suspect, limit int) {
+	if !s.isListed && len(d.listed) < limit {
+		s.isListed = true
+		d.listed = append(d.listed, s)
+		d.numUnlisted--
 	}
 }
 
@@ -199,18 +216,18 @@ func (t *Txn) invitesRetry() bool {
 // consider adds a transaction to the candidates of s, if it is the first that resembles s in its way. keys are its own.
 func (d *duplicates) consider(s *suspect, a *attempt, keys []string) {
 	p := newPair(s.attempt, a)
-	c := &candidate{txn: a.txn, resemblance: otherValues, numSkipped: p.firstStart + p.retryStart}
-	if p.beginsAlike() {
-		c.resemblance = sameValues
-		for _, key := range p.renewedKeys() {
-			if !slices.Contains(keys, key) {
-				c.resemblance = otherKeys
-				c.isReused = append(c.isReused, d.isReused[key])
-			}
+	if !p.beginsAlike() {
+		return
+	}
+	c := &candidate{txn: a.txn, resemblance: sameValues, numSkipped: p.firstStart + p.retryStart}
+	for _, key := range p.renewedKeys() {
+		if !slices.Contains(keys, key) {
+			c.resemblance = otherKeys
+			c.isReused = append(c.isReused, d.isReused[key])
 		}
-		if c.resemblance == sameValues && p.isRefused() {
-			c.resemblance = refusedKey
-		}
+	}
+	if c.resemblance == sameValues && p.isRefused() {
+		c.resemblance = refusedKey
 	}
 	isBefore := func(other *candidate) bool {
 		return other.resemblance == c.resemblance && !c.outranks(other) && other.txn.outcome != Unknown
@@ -219,17 +236,15 @@ func (d *duplicates) consider(s *suspect, a *attempt, keys []string) {
 		return
 	}
 	for _, r := range p.repetitions() {
-		if c.resemblance == otherValues { // it is only worth a warning, and only if the repetition is certain
-			r.certainty = min(maybe, certain(r.certainty == yes))
-		}
-		if r.certainty != no && !d.ignores(r) {
+		if d.ignores(r) {
+			c.hasIgnored = true
+		} else {
 			c.repetitions = append(c.repetitions, r)
 		}
 	}
 	s.candidates = append(s.candidates, c)
-	if c.repetitions != nil && !s.isListed && len(d.repeats) < maxListed {
-		s.isListed = true
-		d.repeats = append(d.repeats, s)
+	if c.repetitions != nil {
+		d.list(s, 2*maxListed)
 	}
 }
 
@@ -237,17 +252,18 @@ func (d *duplicates) consider(s *suspect, a *attempt, keys []string) {
 func (d *duplicates) ignores(r repetition) bool {
 	return slices.ContainsFunc(d.ignored, func(name string) bool {
 		name = strings.TrimPrefix(strings.ReplaceAll(name, `"`, ""), "public.")
-		return r.table != "" && (strings.EqualFold(name, r.table) || strings.EqualFold(name, r.target()))
+		return strings.EqualFold(name, r.table) || strings.EqualFold(name, r.target())
 	})
 }
 
-func (d *duplicates) add(a *attempt, keys []string) {
+func (d *duplicates) add(s *suspect, a *attempt, keys []string) {
 	// A full map is dropped to bound memory, at the price of missing some duplicates.
 	if d.suspects == nil || d.size > maxSuspectBytes {
 		d.dropSuspects()
 	}
 	d.ambiguous++
-	s := &suspect{txn: a.txn, attempt: a, ended: Moment{d.now(), d.ambiguous, d.cleanups}}
+	s.attempt = a
+	s.ended = Moment{d.now(), d.ambiguous, d.cleanups}
 	d.watchesReads = a.txn.writesInRead || (d.watchesReads && !d.watchUntil.IsZero())
 	d.watchUntil = s.ended.at.Add(retryWindow)
 	for _, shape := range a.shapes() {
@@ -265,7 +281,7 @@ func (d *duplicates) add(a *attempt, keys []string) {
 }
 
 func (d *duplicates) dropSuspects() {
-	for _, s := range d.repeats {
+	for _, s := range d.listed {
 		s.attempt = nil
 	}
 	d.suspects = map[string][]*suspect{}

@@ -8,27 +8,10 @@ import (
 // This file decides whether a retry has made a change of the first attempt again. The embedded cluster reports
 // which rows a statement has written. For an upstream server, that is inferred from the text and the command tag.
 
-// certainty is the answer to a question that the statements may not settle.
-type certainty uint8
-
-const (
-	no certainty = iota
-	maybe
-	yes
-)
-
-func certain(condition bool) certainty {
-	if condition {
-		return yes
-	}
-	return no
-}
-
-// repetition is a change that a retry has made again, or may have.
+// repetition is a change that a retry has certainly made again.
 type repetition struct {
-	table     string // "" if it is not known
-	column    string // "" for a row that is inserted again
-	certainty certainty
+	table  string
+	column string // "" for a row that is inserted again
 }
 
 // target returns the narrowest value of --ignore that covers the repetition.
@@ -36,35 +19,35 @@ func (r repetition) target() string { return strings.TrimSuffix(r.table+"."+r.co
 
 // repetitions returns what the retry has done again. A worker that has taken its next job repeats nothing.
 func (p pair) repetitions() (all []repetition) {
+	if p.mayTakeNextJob() {
+		return nil
+	}
 	for _, w := range p.retry.writes {
-		all = append(all, repetition{w.table, "", max(p.insertsAgain(w), p.deletesAgain(w))})
+		if p.insertsAgain(w) {
+			all = append(all, repetition{w.table, ""})
+		}
 		for _, a := range w.assignments() {
-			all = append(all, repetition{w.table, a.column, p.changesAgain(w, a)})
+			if p.changesAgain(w, a) {
+				all = append(all, repetition{w.table, a.column})
+			}
 		}
 	}
-	if p.first.txn.omitted > 0 && p.retry.txn.omitted > 0 && p.retry.writes != nil {
-		all = append(all, repetition{certainty: maybe})
-	}
-	isSameJob := yes - p.takesNextJob()
-	for i := range all {
-		all[i].certainty = min(all[i].certainty, isSameJob)
-	}
-	return slices.DeleteFunc(all, func(r repetition) bool { return r.certainty == no })
+	return all
 }
 
-// takesNextJob reports whether the query that has chosen the rows of the first attempt has given the retry others.
-// After SKIP LOCKED, any new work shows that. Otherwise the retry must dequeue those rows, since a second
+// mayTakeNextJob reports whether the query that has chosen the rows of the first attempt may have given the retry
+// others. After SKIP LOCKED, any new work shows that. Otherwise the retry must dequeue those rows, since a second
 // charge can also insert new values, such as a ledger row with the new balance.
-func (p pair) takesNextJob() (result certainty) {
+func (p pair) mayTakeNextJob() bool {
 	if p.first.skipsLocked() && slices.ContainsFunc(p.retry.writes, p.isNewWork) {
-		return yes
+		return true
 	}
 	for i, w := range p.retry.writes {
-		if w.dequeues() && !insertsInto(p.retry.writes[:i], w.table) {
-			result = max(result, p.choosesOtherRows(w))
+		if w.dequeues() && !insertsInto(p.retry.writes[:i], w.table) && p.mayChooseOtherRows(w) {
+			return true
 		}
 	}
-	return result
+	return false
 }
 
 // dequeues reports whether w takes rows out of the result of a query that the transaction has run on their table:
@@ -91,16 +74,12 @@ func insertsInto(writes []*write, table string) bool {
 	return slices.ContainsFunc(writes, func(w *write) bool { return w.inserts() && w.table == table })
 }
 
-// choosesOtherRows reports whether the first attempt has a statement like w, and the program has aimed w at rows
-// that the first attempt has not written. If the statement picks its rows itself, a blind retry looks the same.
-func (p pair) choosesOtherRows(w *write) certainty {
-	limit := yes
+// mayChooseOtherRows reports whether the first attempt has a statement like w, and w may be aimed at rows that the
+// first attempt has not written: by the program, or because the statement picks its rows itself.
+func (p pair) mayChooseOtherRows(w *write) (hasOtherSelector bool) {
 	if w.rows != nil && w.rows.hasKeyIn(p.first.rows) {
-		return no
-	} else if w.rows == nil && insertsInto(p.first.writes, w.table) {
-		limit = maybe
+		return false
 	}
-	result := no
 	for _, e := range p.first.writes {
 		if e.own.shape() != w.own.shape() {
 			continue
@@ -108,21 +87,11 @@ func (p pair) choosesOtherRows(w *write) certainty {
 		before, _ := e.selector()
 		after, _ := w.selector()
 		if isSame, renewedKeys := match(e.step, w.step, before, after); isSame && renewedKeys == nil {
-			return min(maybe, certain(w.picksRows()))
+			return w.picksRows()
 		}
-		result = limit
+		hasOtherSelector = true
 	}
-	return result
-}
-
-// deletesAgain reports whether w is a DELETE of the first attempt that has picked further rows. That may be the
-// next step of a loop, so it is never certain.
-func (p pair) deletesAgain(w *write) certainty {
-	isRepeated := w.verb == "delete" && w.picksRows() && slices.ContainsFunc(p.first.writes, func(e *write) bool {
-		isSame, _ := match(e.step, w.step, e.own, w.own)
-		return isSame
-	})
-	return min(maybe, certain(isRepeated))
+	return hasOtherSelector
 }
 
 // earlier returns the first attempt's writes to the table of w, other than DELETE.
@@ -140,44 +109,31 @@ func (p pair) isNewWork(w *write) bool {
 	})
 }
 
-// insertsAgain reports whether w adds a second row with the values of an earlier INSERT. A routine may do so.
-func (p pair) insertsAgain(w *write) (result certainty) {
-	for _, e := range p.earlier(w) {
-		isSame, renewedKeys := match(e.step, w.step, e.terms, w.terms)
-		switch {
-		case w.verb == "":
-			mayUseRead := w.reads != nil && e.terms.shape() == w.terms.shape()
-			result = max(result, min(maybe, certain(isSame || mayUseRead)))
-		case isSame && e.inserts() && w.inserts():
-			result = max(result, p.addsRow(e, w, renewedKeys != nil))
-		}
+// insertsAgain reports whether w adds a second row with the values of an earlier INSERT.
+func (p pair) insertsAgain(w *write) bool {
+	if !w.inserts() || w.picksRows() {
+		return false
 	}
-	return result
+	return slices.ContainsFunc(p.earlier(w), func(e *write) bool {
+		isSame, _ := match(e.step, w.step, e.terms, w.terms)
+		return isSame && e.inserts() && p.addsRow(e, w)
+	})
 }
 
 // addsRow reports whether w, which is like e, leaves a row beside that of e. It does not if it is an upsert that
 // meets that row, or if the retry has deleted that row.
-func (p pair) addsRow(e, w *write, hasNewKey bool) certainty {
-	result := yes
-	if w.picksRows() {
-		result = maybe
-	}
+func (p pair) addsRow(e, w *write) bool {
 	if e.rows != nil && w.rows != nil {
-		return min(result, certain(e.rows.hasKeyOutside(p.retry.rows) && w.rows.hasKeyOutside(p.first.rows)))
+		return e.rows.hasKeyOutside(p.retry.rows) && w.rows.hasKeyOutside(p.first.rows)
 	}
-	if w.assignments() != nil {
-		return min(maybe, certain(hasNewKey))
-	}
+	isUpsert := w.assignments() != nil
 	mayReplace := slices.ContainsFunc(p.retry.writes, func(d *write) bool { return d.verb == "delete" && d.table == w.table })
-	if mayReplace || !e.isConfirmed || !w.isConfirmed {
-		return maybe
-	}
-	return result
+	return e.isConfirmed && w.isConfirmed && !isUpsert && !mayReplace
 }
 
 // changesAgain reports whether an assignment of w changes a row that the first attempt has written, relative to
 // the row itself or to what the retry has read.
-func (p pair) changesAgain(w *write, a assignment) (result certainty) {
+func (p pair) changesAgain(w *write, a assignment) (result bool) {
 	isRelative := w.usesOld(a.value, a.column)
 	for _, e := range p.earlier(w) {
 		isSameRow := p.hitsSameRow(e, w)
@@ -185,18 +141,18 @@ func (p pair) changesAgain(w *write, a assignment) (result certainty) {
 			continue
 		}
 		isAssigned, isSameValue := assignsSame(e, w, a)
-		effect := no
+		isChange := false
 		switch {
+		case isRelative && w.rows == nil:
+			isChange = isSameValue && w.alwaysChanges(a)
 		case isRelative && (isSameValue || w.reads != nil):
-			effect = accumulates(a.value)
+			isChange = accumulates(a.value)
 		case isSameValue: // whatever else the first attempt has assigned on the way
-			return no
+			return false
 		case isAssigned:
-			effect = w.hasRead(a.column)
-		case e.inserts() && !e.own.hasConstantsOf(a.value):
-			effect = min(maybe, w.hasRead(a.column))
+			isChange = w.hasRead(a.column)
 		}
-		result = max(result, min(isSameRow, effect))
+		result = result || (isChange && isSameRow == yes)
 	}
 	return result
 }
@@ -216,36 +172,26 @@ func assignsSame(e, w *write, a assignment) (isAssigned, isSameValue bool) {
 	return false, false
 }
 
-func (ts terms) hasConstantsOf(value terms) bool {
-	return !slices.ContainsFunc(value, func(v term) bool {
-		isPresent := func(t term) bool { return t.text == v.text || areCloseTimes(t.text, v.text) }
-		return v.isConstant && !slices.ContainsFunc(ts, isPresent)
-	})
-}
-
-// accumulates reports whether a value that is computed from its column changes each time, as n + 1 does.
-// COALESCE(n, 1), or a merge of JSON objects, need not.
-func accumulates(value terms) certainty {
-	isObject := func(t term) bool { return t.isConstant && strings.HasPrefix(t.text, "{\"") }
-	appends := value.has("||") && !slices.ContainsFunc(value, isObject) && !value.has("jsonb_build_object")
-	if appends || value.has("+", "-", "*", "/", "concat", "array_append", "array_prepend", "array_cat") ||
-		value.unwrapped().isAt(0, "not") {
-		return yes
-	}
-	return maybe
-}
-
 // hasRead reports whether the program can have computed a column's new value from its old one.
-func (w *write) hasRead(column string) certainty {
+func (w *write) hasRead(column string) bool {
 	for _, read := range w.reads {
 		for i, t := range read {
 			if t.is(column) || (t.is("*") && !read.isAt(i-1, "(")) {
-				return yes
+				return true
 			}
 		}
 	}
-	return min(maybe, certain(w.reads != nil))
+	return false
 }
+
+// certainty is the answer to a question that the statements may not settle.
+type certainty uint8
+
+const (
+	no certainty = iota
+	maybe
+	yes
+)
 
 // hitsSameRow reports whether w changes a row that e has written.
 func (p pair) hitsSameRow(e, w *write) certainty {
@@ -257,7 +203,10 @@ func (p pair) hitsSameRow(e, w *write) certainty {
 		}
 		return no
 	}
-	limit := max(maybe, certain(e.isConfirmed && w.isConfirmed))
+	limit := maybe
+	if e.isConfirmed && w.isConfirmed {
+		limit = yes
+	}
 	if e.inserts() || w.inserts() {
 		if isSame, renewedKeys := match(e.step, w.step, e.own, w.own); isSame && renewedKeys == nil {
 			return limit

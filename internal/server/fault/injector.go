@@ -210,10 +210,13 @@ func (in *Injector) draw(t *Txn, atCommit, canCrash bool) (hit *armed) {
 		f.usage.chances++
 		due := f.isOnce() || f.every > 0 && f.seen >= f.every
 		if !due && f.percent > 0 {
-			due = in.random.Float64()*100 < f.percent
+			due = in.random.Float64()*100 < f.percent || f.usage.isOverdue()
 		}
+		f.usage.misses++
 		if due && hit == nil {
-			hit, f.seen = f, 0
+			hit = f
+			f.seen = 0
+			f.usage.misses = 0
 		}
 	}
 	if hit != nil && hit.isOnce() {

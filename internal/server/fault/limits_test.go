@@ -97,8 +97,8 @@ func TestWhatEndsTheWindowOfARetry(t *testing.T) {
 		if h.Now().isWatched() != isRetry {
 			t.Errorf("after %s, commits are watched: %v", between, !isRetry)
 		}
-		if h.run("INSERT INTO a VALUES (1)"); strings.Contains(h.Duplicates(), "duplicate") != isRetry {
-			t.Errorf("after %s: %q", between, h.Duplicates())
+		if h.run("INSERT INTO a VALUES (1)"); strings.Contains(h.LostAnswers(), "duplicate") != isRetry {
+			t.Errorf("after %s: %q", between, h.LostAnswers())
 		}
 	}
 }
@@ -119,7 +119,7 @@ func TestFailedRetryDoesNotHideTheNext(t *testing.T) {
 	undone.RollbackTo("s")
 	undone.End(Committed)
 	h.run(insert)
-	wantParts(t, h.Duplicates(), "T1 committed", "T4 looks like its retry")
+	wantParts(t, h.LostAnswers(), "T1 committed", "T4 looks like its retry")
 
 	h = newHarness(t, "crash")
 	for _, outcome := range []Outcome{Unknown, Committed} {
@@ -129,7 +129,7 @@ func TestFailedRetryDoesNotHideTheNext(t *testing.T) {
 		migration.End(outcome)
 		h.Resolve(func(uint64) Outcome { return Committed })
 	}
-	wantParts(t, h.Duplicates(), "!duplicate")
+	wantParts(t, h.LostAnswers(), "!duplicate")
 }
 
 func TestRetryWithOtherValuesAndALastEmptyWrite(t *testing.T) {
@@ -142,7 +142,7 @@ func TestRetryWithOtherValuesAndALastEmptyWrite(t *testing.T) {
 		txn.AtCommit(false)
 		txn.End(Committed)
 	}
-	wantParts(t, h.Duplicates(), "T2 looks like its retry")
+	wantParts(t, h.LostAnswers(), "T2 looks like its retry")
 }
 
 // A fault without a rate draws no random number.
@@ -169,7 +169,7 @@ func TestListsAreBounded(t *testing.T) {
 	}
 	wantParts(t, h.Report().Warnings, fmt.Sprint("and ", maxArmed-MaxReported, " more faults"))
 
-	for i := range maxListed + 2 {
+	for i := range 2*maxListed + 2 {
 		for _, outcome := range []Outcome{Unknown, Committed} {
 			txn := h.begin()
 			txn.Log(Statement{Text: fmt.Sprint("INSERT ", i), Effect: Insert, Rows: 1})
@@ -178,9 +178,9 @@ func TestListsAreBounded(t *testing.T) {
 	}
 	asked := 0
 	h.Resolve(func(uint64) Outcome { asked++; return Committed })
-	if d := &h.duplicates; asked != maxListed || len(d.repeats) != maxListed ||
+	if d := &h.duplicates; asked != maxListed || len(d.listed) != 2*maxListed ||
 		len(d.suspects["\x00insert\x00\x00"]) != maxAlike || len(h.History()) > 0 {
-		t.Errorf("%d outcomes, %d repeats and %d suspects are kept", asked, len(d.repeats), len(d.suspects))
+		t.Errorf("%d outcomes, %d repeats and %d suspects are kept", asked, len(d.listed), len(d.suspects))
 	}
 }
 

@@ -12,8 +12,9 @@ const whiteSpace = " \t\r\n"
 
 var whiteSpaceRun = lazy.Regexp("[" + whiteSpace + "]+")
 
-// fold returns s in lower case, with one space for each run of white space.
+// fold returns s in lower case, without the quotes of identifiers, and with one space for each run of white space.
 func fold(s string) string {
+	s = strings.ReplaceAll(s, `"`, "")
 	return whiteSpaceRun().ReplaceAllLiteralString(strings.ToLower(s), " ")
 }
 
@@ -52,11 +53,12 @@ func containsFold(s, folded string) bool {
 // hasPrefixFold reports whether fold(s) starts with folded, which is ASCII.
 func hasPrefixFold(s, folded string) bool {
 	for _, c := range []byte(folded) {
+		s = strings.TrimLeft(s, `"`)
 		switch {
 		case s == "":
 			return false
 		case c == ' ' && strings.IndexByte(whiteSpace, s[0]) >= 0:
-			s = strings.TrimLeft(s, whiteSpace)
+			s = strings.TrimLeft(s, whiteSpace+`"`)
 		case s[0] == c, 'a' <= c && c <= 'z' && s[0] == c-'a'+'A':
 			s = s[1:]
 		default:

@@ -8,7 +8,7 @@ import (
 
 // containsFold avoids fold, but must agree with it. The characters are those at the edges of the letters.
 func TestContainsFoldAgreesWithFold(t *testing.T) {
-	random, characters := rand.New(rand.NewPCG(1, 1)), []rune("aAzZ`@{[_  \n\x7fÉé\u0080")
+	random, characters := rand.New(rand.NewPCG(1, 1)), []rune("aAzZ`@{[_\"\"  \n\x7fÉé\u0080")
 	draw := func(n int) (text string) {
 		for range n {
 			text += string(characters[random.IntN(len(characters))])
@@ -17,6 +17,9 @@ func TestContainsFoldAgreesWithFold(t *testing.T) {
 	}
 	for range 10_000 {
 		text, part := draw(random.IntN(8)), fold(draw(1+random.IntN(2)))
+		if part == "" {
+			continue
+		}
 		if got := containsFold(text, part); got != strings.Contains(fold(text), part) {
 			t.Fatalf("%q in %q: got %t", part, text, got)
 		}
@@ -31,7 +34,7 @@ func TestOneRetryOfSeveralSuspects(t *testing.T) {
 	finish(first, "INSERT a")
 	finish(second, "INSERT a")
 	h.run("INSERT a")
-	wantParts(t, h.Duplicates(), "possible duplicate: T1", "T3 looks like its retry", "!possible duplicate: T2")
+	wantParts(t, h.LostAnswers(), "possible duplicate: T1", "T3 looks like its retry", "!possible duplicate: T2")
 }
 
 func TestFaultsSpareDDLUnlessIncluded(t *testing.T) {

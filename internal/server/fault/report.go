@@ -1,7 +1,6 @@
 package fault
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -12,6 +11,9 @@ import (
 
 // MaxReported is the number of findings of one kind that a report describes.
 const MaxReported = 5
+
+// maxLostAnswers is the number of transactions with a lost answer that a report describes.
+const maxLostAnswers = 3
 
 // Report is what the server prints at exit.
 type Report struct {
@@ -25,82 +27,121 @@ type Report struct {
 func (in *Injector) Report() Report {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	duplicates := describeRepeats(in.duplicates.repeats, yes)
+	lost := judgeSuspects(in.duplicates.listed, in.duplicates.numUnlisted)
 	unfired := describeUnfired(in.usage, in.totals)
 	return Report{
 		Totals:   in.totals.String() + "\n" + in.totals.describeScope(),
-		Warnings: duplicates + describeRepeats(in.duplicates.repeats, maybe) + unfired,
-		Fails:    duplicates != "" || unfired != "",
+		Warnings: lost.String() + unfired,
+		Fails:    lost.duplicates != nil || unfired != "",
 	}
 }
 
-// Duplicates describes the possible duplicates since the latest Reset, as Report.Warnings does.
-func (in *Injector) Duplicates() string {
+// LostAnswers describes the commits since the latest Reset whose clients did not learn the outcome, as
+// Report.Warnings does.
+func (in *Injector) LostAnswers() string {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	repeats := in.duplicates.repeats[in.duplicates.sinceReset:]
-	return describeRepeats(repeats, yes) + describeRepeats(repeats, maybe)
+	d := &in.duplicates
+	return judgeSuspects(d.listed[d.numListedAtReset:], d.numUnlisted-d.numUnlistedAtReset).String()
 }
 
-// describeRepeats returns a paragraph for each of the first committed retries whose strongest repetition has the
-// given certainty.
-func describeRepeats(repeats []*suspect, level certainty) string {
-	var b strings.Builder
-	isDescribed := map[*Txn]bool{}
-	for _, s := range repeats {
+// lostAnswer is a transaction that has committed without its client's knowledge.
+type lostAnswer struct {
+	txn   *Txn
+	retry *candidate // nil if none was recognized
+}
+
+// lostAnswers holds such transactions by their verdict.
+type lostAnswers struct {
+	duplicates  []lostAnswer
+	unchecked   []lostAnswer // only their rows could show a duplicate
+	numUnlisted int          // further unchecked ones
+}
+
+// judgeSuspects sorts the suspects that have committed. A retry that repeats a change counts for only one of them.
+func judgeSuspects(suspects []*suspect, numUnlisted int) lostAnswers {
+	all := lostAnswers{numUnlisted: numUnlisted}
+	isTaken := map[*Txn]bool{}
+	for _, s := range suspects {
+		if s.txn.outcome != Committed {
+			continue
+		}
 		retry := s.retry()
-		if retry == nil || s.txn.outcome != Committed || retry.txn.outcome != Committed {
-			continue
-		}
-		if retry.certainty() != level || isDescribed[retry.txn] {
-			continue
-		}
-		isDescribed[retry.txn] = true
-		if len(isDescribed) <= MaxReported {
-			b.WriteString(describeRepeat(s.txn, retry))
+		isRepeated := retry != nil && retry.repetitions != nil && retry.txn.outcome == Committed
+		switch {
+		case !isRepeated:
+			all.unchecked = append(all.unchecked, lostAnswer{s.txn, retry})
+		case isTaken[retry.txn]:
+			all.unchecked = append(all.unchecked, lostAnswer{s.txn, nil})
+		default:
+			isTaken[retry.txn] = true
+			all.duplicates = append(all.duplicates, lostAnswer{s.txn, retry})
 		}
 	}
-	if more := len(isDescribed) - MaxReported; more > 0 {
-		noun := map[certainty]string{yes: "more possible duplicate", maybe: "more such warning"}[level]
-		b.WriteString("\nand " + phrase.Count(more, noun) + "\n")
+	return all
+}
+
+// String describes the first maxLostAnswers transactions, possible duplicates first, and counts the rest.
+func (all lostAnswers) String() string {
+	var b strings.Builder
+	duplicates := all.duplicates[:min(len(all.duplicates), maxLostAnswers)]
+	for _, lost := range duplicates {
+		b.WriteString(lost.describeDuplicate())
 	}
+	if more := len(all.duplicates) - len(duplicates); more > 0 {
+		b.WriteString("\nand " + phrase.Count(more, "more possible duplicate") + "\n")
+	}
+	numUnchecked := len(all.unchecked) + all.numUnlisted
+	if numUnchecked <= 0 {
+		return b.String()
+	}
+	b.WriteString("\n")
+	unchecked := all.unchecked[:min(len(all.unchecked), maxLostAnswers-len(duplicates))]
+	for _, lost := range unchecked {
+		b.WriteString(lost.describeUnchecked())
+	}
+	if more := numUnchecked - len(unchecked); more > 0 {
+		b.WriteString("and " + phrase.Count(more, "more commit") + " with a lost answer, and no certain repetition\n")
+	}
+	b.WriteString("The rows were not checked: assert on them, or run conclave race --only faults.\n")
 	return b.String()
 }
 
-func (c *candidate) certainty() (strongest certainty) {
-	for _, r := range c.repetitions {
-		strongest = max(strongest, r.certainty)
-	}
-	return strongest
+func (lost lostAnswer) heading() string {
+	return lost.txn.name() + " committed, but its client did not learn the outcome.\n"
 }
 
-func describeRepeat(first *Txn, retry *candidate) string {
-	var changes, flags []string
-	for _, r := range retry.repetitions {
-		flag := "--ignore " + shellword.Quote(r.target())
-		if r.certainty != retry.certainty() || r.table == "" || slices.Contains(flags, flag) {
+func (lost lostAnswer) describeUnchecked() string {
+	finding := "No retry was recognized."
+	if lost.retry != nil && lost.retry.hasIgnored {
+		finding = lost.retry.txn.name() + " looks like its retry. Its only certain repetitions are those of --ignore."
+	} else if lost.retry != nil {
+		finding = lost.retry.txn.name() + " looks like its retry. Its statements show no certain repetition."
+	}
+	return lost.heading() + "  " + lost.txn.excerpt() + "\n  " + finding + "\n"
+}
+
+func (lost lostAnswer) describeDuplicate() string {
+	var changes, flags, targets []string
+	for _, r := range lost.retry.repetitions {
+		if slices.Contains(targets, r.target()) {
 			continue
 		}
-		flags = append(flags, flag)
+		targets = append(targets, r.target())
+		flags = append(flags, "--ignore "+shellword.Quote(r.target()))
 		if r.column == "" {
 			changes = append(changes, "inserts into "+r.table)
 		} else {
 			changes = append(changes, "changes "+r.target())
 		}
 	}
-	heading := "possible duplicate"
-	finding := " looks like its retry, and " + phrase.And(changes) + " again."
-	advice := "Make the retry idempotent, as with a key that is the same in each attempt.\n"
-	if retry.certainty() == maybe {
-		heading = "warning"
-		finding = " may be its retry. The statements do not show whether it repeats a change."
-		advice = "Check the rows. This warning does not fail the run.\n"
-	}
-	if flags != nil {
-		advice += "  If the repetition is harmless, pass " + kvtext.Escape(strings.Join(flags, " ")) + ".\n"
-	}
-	return fmt.Sprintf("\n%s: %s committed, but its client did not learn the outcome.\n  %s%s\n%s%s  %s",
-		heading, first.name(), retry.txn.name(), kvtext.Escape(finding), first.listing(), retry.txn.listing(), advice)
+	retry := lost.retry.txn
+	return "\npossible duplicate: " + lost.heading() +
+		"  " + retry.name() + " looks like its retry, and " + kvtext.Escape(phrase.And(changes)) + " again.\n" +
+		lost.txn.listing() + retry.listing() +
+		"  Make the retry idempotent, as with a key that is the same in each attempt.\n" +
+		"  If the repetition is harmless, pass " + kvtext.Escape(strings.Join(flags, " ")) + ".\n" +
+		"  That stops checking " + kvtext.Escape(phrase.And(targets)) + " in all transactions.\n"
 }
 
 // totals counts what the clients have done since the server started.

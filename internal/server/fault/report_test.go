@@ -2,6 +2,7 @@ package fault
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"testing"
 	"time"
@@ -66,6 +67,7 @@ func TestContainsTextInAnyCase(t *testing.T) {
 		{"a  set", "UPDATE a\r\n\tSET", Conflict}, {"a set", "UPDATE aset", None},
 		{" a ", "UPDATE  x\na\nSET", Conflict}, {" a ", "UPDATE   ab   ", None},
 		{"ü set", "UPDATE Ü\n SET", Conflict}, {"a set", "UPDATE a     ", None},
+		{"update a set", `UPDATE "a" SET`, Conflict}, {`update "a"`, "UPDATE a", Conflict},
 	} {
 		h := newHarness(t, "conflict MATCHING '"+test.text+"'")
 		if got, _ := h.run(test.statement); got != test.want {
@@ -148,7 +150,7 @@ func TestWritesOfFunctions(t *testing.T) {
 			txn.End(Committed)
 		}
 		wantParts(t, h.command("FAULTS"), "committed SELECT pay()]")
-		wantParts(t, h.Duplicates(), "warning: T1", "T2 may be its retry")
+		wantParts(t, h.LostAnswers(), "T1 committed", "T2 looks like its retry")
 		h.now = h.now.Add(retryWindow + 1)
 		if h.begin().NeedsWriteCheck(true) || h.Now() != (Moment{}) {
 			t.Error("nothing depends on a write after the window")
@@ -246,7 +248,7 @@ func TestValuesThatAreNewAtEachAttempt(t *testing.T) {
 		for _, v := range values {
 			h.run("INSERT INTO t VALUES ($1)", types.OfText(v))
 		}
-		if got := h.Duplicates(); (got != "") != isRenewed {
+		if got := h.LostAnswers(); strings.Contains(got, "looks like its retry") != isRenewed {
 			t.Errorf("%.30q: got %q", values, got)
 		}
 	}
@@ -275,8 +277,8 @@ func TestRetryWithNewSerials(t *testing.T) {
 			})
 			finish(txn, "INSERT INTO lines VALUES "+values)
 		}
-		if strings.Contains(h.Duplicates(), "--ignore lines") != test.isRepeated {
-			t.Errorf("%+v: got %q", test, h.Duplicates())
+		if strings.Contains(h.LostAnswers(), "--ignore lines") != test.isRepeated {
+			t.Errorf("%+v: got %q", test, h.LostAnswers())
 		}
 	}
 }
@@ -289,8 +291,9 @@ func TestRetryAfterAnotherRequest(t *testing.T) {
 			h := newHarness(t, "unknown-committed")
 			h.run(script, types.OfText(keys[0]))
 			h.run(script, types.OfText(keys[1]))
-			if h.Duplicates() == "" {
-				t.Errorf("%s: without a retry, the second request is not suspected", script)
+			isSuspected := keys[0] == "3fa85f64" || strings.HasPrefix(script, debit)
+			if got := h.LostAnswers(); strings.Contains(got, "possible duplicate") != isSuspected {
+				t.Errorf("%s with %s, before the retry: %s", script, keys, got)
 			}
 			retry := h.begin()
 			if strings.HasPrefix(script, debit) {
@@ -298,7 +301,7 @@ func TestRetryAfterAnotherRequest(t *testing.T) {
 			}
 			retry.LogFailure(Statement{Text: key, Args: []types.Value{types.OfText(keys[0])}}, "23505")
 			retry.End(Aborted)
-			if got := h.Duplicates(); got != "" {
+			if got := h.LostAnswers(); !strings.Contains(got, "T3 looks like its retry. Its statements show no") {
 				t.Errorf("%s with %s: %s", script, keys, got)
 			}
 		}
@@ -347,7 +350,7 @@ func TestWindowsOfSeveralCommits(t *testing.T) {
 		h.run("INSERT a")
 		h.run("INSERT a")
 		want := map[string]int{"": 1}[name]
-		if got := strings.Count(h.Duplicates(), "looks like"); got != want {
+		if got := strings.Count(h.LostAnswers(), "looks like"); got != want {
 			t.Errorf("%s: %d duplicates, want %d", name, got, want)
 		}
 	}
@@ -360,9 +363,9 @@ func TestUnknownOutcomesAreResolved(t *testing.T) {
 		want          string
 	}{
 		{"INSERT", Committed, Committed, "{2 commits, 0 aborts, 0 faults\n \npossible duplicate"},
-		{"INSERT", Aborted, Committed, "{1 commit, 1 abort, 0 faults\n  false}"},
-		{"INSERT", Committed, Aborted, "{1 commit, 1 abort, 0 faults\n  false}"},
-		{"COPY t FROM STDIN", Committed, Committed, "{2 commits, 0 aborts, 0 faults\n \nwarning"},
+		{"INSERT", Aborted, Committed, "{1 commit, 1 abort, 0 faults\n \nT2 committed"},
+		{"INSERT", Committed, Aborted, "{1 commit, 1 abort, 0 faults\n \nT1 committed"},
+		{"COPY t FROM STDIN", Committed, Committed, "show no certain repetition"},
 	} {
 		h := &harness{Injector: NewInjector(Config{})}
 		h.duplicates.now = func() time.Time { return time.Unix(1, 0) }
@@ -381,8 +384,8 @@ func TestUnknownOutcomesAreResolved(t *testing.T) {
 
 func TestReportIsBounded(t *testing.T) {
 	for n, want := range map[int][]string{
-		5: {"!more"},
-		7: {"and 2 more possible duplicates", "and 2 more faults that never", "!T11", "!EVERY 105"},
+		5: {"and 2 more possible duplicates", "!more fault"},
+		7: {"and 4 more possible duplicates", "and 2 more faults that never", "!EVERY 105"},
 	} {
 		h := &harness{Injector: NewInjector(Config{})}
 		for i := range n {
@@ -392,7 +395,7 @@ func TestReportIsBounded(t *testing.T) {
 			h.command(fmt.Sprint("FAULT conflict EVERY ", 100+i))
 			h.command(fmt.Sprint("FAULT conflict EVERY ", 100+i)) // counts once
 		}
-		wantParts(t, h.Report().Warnings, append(want, "T10 looks", "EVERY 104 never")...)
+		wantParts(t, h.Report().Warnings, append(want, "T6 looks", "!T7", "EVERY 104 never")...)
 	}
 	h := newHarness(t, "conflict EVERY 9")
 	for range 4 {
@@ -431,4 +434,63 @@ func TestReasonsThatDoNotApply(t *testing.T) {
 	h.command("FAULT unknown-aborted")
 	h.run("UPDATE a")
 	wantParts(t, h.Report().Warnings, "Another fault or a real error came first")
+}
+
+// An attempt whose outcome was unknown, and that has aborted, must not hide the retry after it.
+func TestAbortedAttemptWithUnknownOutcomeIsNoRetry(t *testing.T) {
+	const insert = "INSERT INTO a VALUES (1)"
+	h := newHarness(t, "unknown-committed")
+	h.run(insert)
+	unknown := h.begin()
+	unknown.Log(Statement{Text: insert, Effect: Insert, Rows: 1})
+	unknown.End(Unknown)
+	h.run(insert)
+	h.Resolve(func(uint64) Outcome { return Aborted })
+	wantParts(t, h.LostAnswers(), "possible duplicate: T1 committed", "T3 looks like its retry", "!T2")
+}
+
+func TestEachLostAnswerIsReported(t *testing.T) {
+	h := newHarness(t, "unknown-committed")
+	h.run("UPDATE a SET n = 1")
+	h.run("UPDATE a SET n = 1")
+	h.ambiguous("INSERT INTO b VALUES (1)")
+	h.ambiguous("INSERT INTO c VALUES (1)")
+	h.run("INSERT INTO c VALUES (1)")
+	h.ambiguous("INSERT INTO d VALUES (1)")
+	wantParts(t, h.Report().Warnings, "possible duplicate: T4", `
+T1 committed, but its client did not learn the outcome.
+  T1: UPDATE a SET n = 1
+  T2 looks like its retry. Its statements show no certain repetition.
+T3 committed, but its client did not learn the outcome.
+  T3: INSERT INTO b VALUES (1)
+  No retry was recognized.
+and 1 more commit with a lost answer, and no certain repetition
+The rows were not checked: assert on them, or run conclave race --only faults.
+`)
+	if h.Reset(); h.LostAnswers() != "" {
+		t.Errorf("after Reset: %s", h.LostAnswers())
+	}
+}
+
+func TestPercentageFiresAtLast(t *testing.T) {
+	f, _ := Parse("conflict 10%")
+	numForced := 0
+	for seed := range uint64(50) {
+		h := &harness{Injector: NewInjector(Config{Faults: []Fault{f}, Seed: seed})}
+		random, hasFired := rand.New(rand.NewPCG(seed, 0)), false
+		for n := 1; n <= 100; n++ {
+			isDrawn, isForced := random.Float64() < 0.1, n == 21 && !hasFired
+			kind, _ := h.run("UPDATE a")
+			if (kind == Conflict) != (isDrawn || isForced) {
+				t.Fatalf("seed %d: transaction %d gets %q", seed, n, kind)
+			}
+			hasFired = hasFired || kind == Conflict
+			if isForced {
+				numForced++
+			}
+		}
+	}
+	if numForced == 0 {
+		t.Error("no seed misses 20 transactions")
+	}
 }

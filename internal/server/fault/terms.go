@@ -13,6 +13,7 @@ import (
 type term struct {
 	text       string // in lower case if it is a keyword or an unquoted name
 	isConstant bool
+	isNull     bool     // it is a parameter whose value is NULL
 	depth      int      // the number of parentheses and brackets around it
 	pieces     []string // of a constant; see piece
 }
@@ -28,7 +29,9 @@ type terms []term
 func termsOf(st *Statement) terms {
 	var args []terms
 	for _, v := range st.Args {
-		args = append(args, terms{newConstant(v.String(), 0)})
+		arg := newConstant(v.String(), 0)
+		arg.isNull = v.IsNull()
+		args = append(args, terms{arg})
 	}
 	own := scanTerms(st.Text, args)
 	if st.Prepared == nil {

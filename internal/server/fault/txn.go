@@ -376,6 +376,11 @@ func (t *Txn) firstWrite() string {
 	return ""
 }
 
+// excerpt returns the transaction's name with the start of its first write, for one line of a report.
+func (t *Txn) excerpt() string {
+	return t.name() + ": " + kvtext.Escape(Abbreviate(t.firstWrite(), 64))
+}
+
 // Listing returns the transaction's statements, indented under a heading.
 func (t *Txn) Listing() string {
 	t.injector.mu.Lock()

@@ -3,7 +3,6 @@ package fault
 import (
 	"fmt"
 
-	"conclave/util/text/kvtext"
 	"conclave/util/text/phrase"
 )
 
@@ -13,6 +12,7 @@ type usage struct {
 	fault       Fault
 	hits        int
 	chances     int  // transactions that it could have hit
+	misses      int  // of those, the ones since it was last drawn
 	hasMatched  bool // a statement has contained the text of MATCHING
 	withDDL     int  // transactions that it spared because of DDL
 	rolledBack  int  // transactions that wrote, and did not try to commit their writes
@@ -22,6 +22,10 @@ type usage struct {
 
 // maxExamples is the number of rolled-back transactions that a warning names.
 const maxExamples = 3
+
+// isOverdue reports whether a fault with a percentage has never fired, although the transactions that it has missed
+// should have had two hits. It then hits the next one, so that bad luck does not fail a run.
+func (u *usage) isOverdue() bool { return u.hits == 0 && float64(u.misses+1)*u.fault.percent > 200 }
 
 // observe counts a transaction that has ended, may have written, and satisfies the fault's
 // MATCHING.
@@ -77,7 +81,7 @@ func (u *usage) reason() string {
 		text := "  It fires at COMMIT, but " + phrase.Count(u.rolledBack, "transaction") +
 			" changed rows and then rolled back:\n"
 		for _, t := range u.examples {
-			text += "    " + t.name() + ": " + kvtext.Escape(Abbreviate(t.firstWrite(), 64)) + "\n"
+			text += "    " + t.excerpt() + "\n"
 		}
 		return text + rollbackAdvice
 	case u.chances > 0 && u.fault.isOnce():
@@ -86,8 +90,8 @@ func (u *usage) reason() string {
 		return "  It could have hit only " + phrase.Count(u.chances, "transaction") +
 			". Raise its rate.\n"
 	case u.fault.text != "" && !u.hasMatched:
-		return "  No statement contained the text. An ORM may write \"names\" in quotes, and the values\n" +
-			"  of parameters are not searched.\n"
+		return "  No statement contained the text. An ORM may put a prefix or a schema before a\n" +
+			"  table's name, and the values of parameters are not searched.\n"
 	case u.undoneCalls > 0:
 		return "  It fires at COMMIT, but " + phrase.Count(u.undoneCalls, "transaction") +
 			" called functions and then rolled back.\n" + rollbackAdvice

@@ -226,7 +226,7 @@ func testReport(t *testing.T, url, _ string) {
 	s.Close()
 	r := s.faults.Report()
 	for _, want := range []string{
-		"3 commits, 1 abort, 1 fault", "warning: T1 committed", "T3 may be its retry",
+		"3 commits, 1 abort, 1 fault", "T1 committed", "T3 looks like its retry",
 		"'once' never fired", "T4: INSERT INTO once VALUES (1)",
 	} {
 		if !strings.Contains(r.Totals+r.Warnings, want) {
@@ -251,7 +251,7 @@ func testRetries(t *testing.T, url, direct string) {
 		c := connect(t, address)
 		c.expect(strings.ReplaceAll(script, "#", "1"), "40003, I")
 		c.run(strings.ReplaceAll(script, "#", "2"))
-		if got := s.faults.Duplicates(); (got != "") != warns {
+		if got := s.faults.LostAnswers(); (got != "") != warns {
 			t.Errorf("%s: got %q", script, got)
 		}
 	}

@@ -89,7 +89,7 @@ func testTranscripts(t *testing.T, _, direct string) {
 		for _, txn := range s.faults.History() {
 			fmt.Fprintf(&b, "%s\n", strings.ReplaceAll(strings.TrimSuffix(txn.Listing(), "\n"), "\n    ", " | "))
 		}
-		fmt.Fprintf(&b, "  %d duplicates, %s\n", strings.Count(s.faults.Duplicates(), "possible"),
+		fmt.Fprintf(&b, "  %d duplicates, %s\n", strings.Count(s.faults.LostAnswers(), "possible"),
 			s.faults.Report().Totals)
 	}
 	golden.Hold(t, "testdata/transcripts.golden", short.Replace(b.String()))
