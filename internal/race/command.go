@@ -67,6 +67,13 @@ func declareFlags(opts *Options, f *flag.FlagSet) {
 	f.StringVar(&opts.Save, "save", "", "write the first finding to `FILE`, for conclave dash")
 	f.Func("timeout", "give one run of a command the time `T` (default 30s)", flagvalue.Duration(&opts.Timeout))
 	f.Func("time-limit", "end a search after the time `T` (default 1m)", flagvalue.Duration(&opts.TimeLimit))
+	f.Func("run-limit", "end a search after `N` runs, in place of the default time", func(v string) (err error) {
+		opts.RunLimit, err = strconv.Atoi(v)
+		if err != nil || opts.RunLimit < 1 {
+			return errors.New("takes a whole number of 1 or more")
+		}
+		return nil
+	})
 	f.Func("preemptions", "at most `N` preemptions in a schedule (default 2)", func(v string) error {
 		n, err := strconv.Atoi(v)
 		if opts.Preemptions = &n; err != nil || n < 0 || n > 1000 {

@@ -112,7 +112,7 @@ func TestViolatedInvariantIsReportedOnce(t *testing.T) {
 	e := newEnvironment(t)
 	e.opts.Invariants, e.opts.InvariantsOnly = []string{"SELECT false", "SELECT true"}, true
 	x, r := newScriptedExplorer(t, e, "")
-	x.byOrder["A"].samples[0].commits = []int{1, 2}
+	x.byOrder["A"].samples[0].commits = make([]*gate.Request, 2)
 	for range 2 {
 		check(t, x.examine(t.Context(), r, x.report.Races))
 	}

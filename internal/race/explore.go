@@ -29,9 +29,9 @@ const maxStalls = 3
 // explorer runs the two searches, and writes the report.
 type explorer struct {
 	*baselines
-	opts     *Options
-	report   *report.Report
-	deadline time.Time
+	opts   *Options
+	report *report.Report
+	budget budget
 
 	search *search.Search
 	stalls int
@@ -61,13 +61,14 @@ func (e *environment) search(ctx context.Context, r *report.Report, holding gate
 		r.Ignored = x.comparer.Ignored()
 		r.Elapsed = time.Since(start)
 		if x.runner.hasSeenFixedSnapshot && e.opts.Upstream == nil {
-			x.note("A transaction runs above READ COMMITTED. There the embedded cluster prevents some anomalies " +
-				"that PostgreSQL allows, so the verdict needs --upstream.")
+			x.note("A transaction runs above READ COMMITTED. The outcomes were checked on the embedded cluster, " +
+				"which there prevents some anomalies that PostgreSQL allows. Those anomalies were not checked: " +
+				"pass --upstream to check them.")
 		}
 		if create := strings.Join(strings.Fields(x.runner.racingCreate), " "); create != "" {
 			x.note("\"%s\" waited for another transaction that created the same object, and was then skipped. "+
-				"In PostgreSQL it can fail with 23505, so the verdict needs --upstream. To avoid that error, take an "+
-				"advisory lock first, or create the object in a migration.", phrase.Cut(create, 60))
+				"In PostgreSQL it can fail with 23505. That case was not checked: pass --upstream to check it. To avoid "+
+				"the error, take an advisory lock first, or create the object in a migration.", phrase.Cut(create, 60))
 		}
 		for _, t := range e.db.Tables() {
 			if e.isPolled(t) {
@@ -101,9 +102,9 @@ func newExplorer(e *environment, r *report.Report) *explorer {
 }
 
 // explore runs the serial orders, the schedules with one preemption, the faults, and then the other
-// schedules. The faults are thus tried even if the schedules are too many for the time limit.
+// schedules. The faults are thus tried even if the schedules are too many for the budget.
 func (x *explorer) explore(ctx context.Context) error {
-	x.deadline = time.Now().Add(x.opts.TimeLimit)
+	x.budget = budget{time: x.opts.TimeLimit, runs: x.opts.RunLimit, start: time.Now()}
 	x.runner.progress.Show("running the commands one after another")
 	serial, err := x.runSerially(ctx)
 	if err != nil {
@@ -113,7 +114,7 @@ func (x *explorer) explore(ctx context.Context) error {
 	if x.runner.findsPollInEveryRun(ctx) {
 		return errRestart
 	}
-	x.deadline = x.deadline.Add(time.Since(watchStart))
+	x.budget.start = x.budget.start.Add(time.Since(watchStart))
 	if x.opts.Replay != nil {
 		return x.replay(ctx, *x.opts.Replay)
 	}
@@ -123,7 +124,7 @@ func (x *explorer) explore(ctx context.Context) error {
 		}
 		x.search.Add(base.samples[0].turns)
 	}
-	if err := x.searchRaces(ctx, 1, x.deadline.Add(-x.opts.TimeLimit/3)); err != nil {
+	if err := x.searchRaces(ctx, 1, x.budget.firstPart()); err != nil {
 		return err
 	}
 	if x.report.Faults != nil {
@@ -131,13 +132,13 @@ func (x *explorer) explore(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := x.searchRaces(ctx, x.report.Preemptions, x.deadline); err != nil || x.report.Races == nil {
+	if err := x.searchRaces(ctx, x.report.Preemptions, x.budget); err != nil || x.report.Races == nil {
 		return err
 	}
 	x.report.Races.IsFinished = x.search.Remaining() == 0
 	x.report.Races.IsBounded = x.search.IsBounded()
 	if !x.report.Races.IsFinished && !x.isHopeless() {
-		x.noteTimeLimit()
+		x.noteLimit()
 	}
 	return nil
 }
@@ -201,9 +202,7 @@ func (x *explorer) note(format string, args ...any) {
 	}
 }
 
-func (x *explorer) noteTimeLimit() {
-	x.note("The time limit of %v has ended the search. --time-limit allows more.", x.opts.TimeLimit)
-}
+func (x *explorer) noteLimit() { x.note("%s", x.budget.describeEnd(x.runner.count)) }
 
 func (x *explorer) showProgress(format string, args ...any) {
 	x.runner.progress.Show(fmt.Sprintf(format, args...) + "; " + phrase.Count(x.runner.count, "run") + ", " +
@@ -214,8 +213,8 @@ func (x *explorer) showProgress(format string, args ...any) {
 func (x *explorer) isHopeless() bool { return x.stalls >= maxStalls && x.report.Races.Tried == 0 }
 
 // searchRaces tries the schedules with up to the given number of preemptions.
-func (x *explorer) searchRaces(ctx context.Context, preemptions int, deadline time.Time) error {
-	for x.report.Races != nil && time.Now().Before(deadline) && !x.isHopeless() {
+func (x *explorer) searchRaces(ctx context.Context, preemptions int, b budget) error {
+	for x.report.Races != nil && !b.isSpent(x.runner.count) && !x.isHopeless() {
 		schedule, ok := x.search.Next(preemptions)
 		if !ok {
 			break
@@ -304,13 +303,15 @@ func (x *explorer) searchFaults(ctx context.Context) error {
 	return nil
 }
 
-// tryFault injects one kind of fault into each transaction of a command that writes.
+// tryFault injects one kind of fault into each transaction of a command that writes. The transactions of threads
+// can come in another order in each run, so they are identified by the shapes of their first writes.
 func (x *explorer) tryFault(ctx context.Context, command int, kind fault.Kind, normal *run) (
 	isFinished bool, err error) {
-	schedule, spared := search.Serial(command), slices.Clone(normal.commits)
+	missed := slices.Clone(normal.commits)
+	schedule, numHits := search.Serial(command), 0
 	for schedule.Fault = string(kind); schedule.Nth < normal.writers; {
-		if time.Now().After(x.deadline) {
-			x.noteTimeLimit()
+		if x.budget.isSpent(x.runner.count) {
+			x.noteLimit()
 			return false, nil
 		}
 		schedule.Nth++
@@ -323,19 +324,23 @@ func (x *explorer) tryFault(ctx context.Context, command int, kind fault.Kind, n
 			break
 		}
 		x.report.Faults.Tried++
-		spared = slices.DeleteFunc(spared, func(n int) bool { return n == r.txnNumber(r.hit) })
+		numHits++
+		if i := slices.IndexFunc(missed, r.isLikeHitTxn); i >= 0 {
+			missed = slices.Delete(missed, i, i+1)
+		}
 		if err := x.examine(ctx, r, x.report.Faults); err != nil {
 			return false, err
 		}
 	}
-	if len(spared) > 0 {
-		x.report.Faults.Skipped += len(spared)
-		i := slices.IndexFunc(normal.steps, func(r *gate.Request) bool {
-			return normal.txnNumber(r) == spared[0] && hasWritten(r)
-		})
-		x.note("Some faults could not be injected into the transaction of %s with \"%s\". Faults spare a "+
-			"transaction that only changes the schema, that a procedure commits, or that is prepared.",
-			x.report.Title(command), phrase.Cut(textOf(normal.steps[i]), 60))
+	if len(missed) > 0 {
+		reason := "Faults spare a transaction that only changes the schema, that a procedure commits, or that is prepared."
+		if numHits == normal.writers { // none was spared, so one has been hit twice
+			reason = "The command's transactions come in another order in each run, as those of threads do. " +
+				"Test each of them as a command of its own."
+		}
+		x.report.Faults.Skipped += len(missed)
+		x.note("Some faults could not be injected into the transaction of %s with \"%s\". %s",
+			x.report.Title(command), phrase.Cut(textOf(missed[0]), 60), reason)
 	}
 	return true, nil
 }

@@ -173,6 +173,8 @@ type commandRun struct {
 	committed  []*gate.Statement
 	answer     *outcome.Answer
 	changes    outcome.Changes // of the whole run
+	// hasCommittedSinceFault says that the command has gone on after a fault, and has committed a change.
+	hasCommittedSinceFault bool
 }
 
 func (r *run) of(command int) (c commandRun) {
@@ -180,6 +182,7 @@ func (r *run) of(command int) (c commandRun) {
 	c.answer = r.outcome.Answers[command]
 	c.changes = r.outcome.Changes
 	c.committed = own.committed()
+	c.hasCommittedSinceFault = r.hasCommittedSinceFault()
 	for _, step := range own.steps {
 		for _, st := range step.Statements {
 			if !st.EndsTxn() {

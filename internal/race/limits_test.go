@@ -75,7 +75,7 @@ func TestQualifiedPassWithPostgres(t *testing.T) {
 		{"add 1 1", func(o *Options) { o.Invariants, o.InvariantsOnly = []string{"SELECT true"}, true },
 			"only --invariant was checked", false},
 		{"sql 'BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO log VALUES (1); COMMIT'", func(*Options) {},
-			"the verdict needs --upstream", false},
+			"Those anomalies were not checked", false},
 	} {
 		opts := races(c.program)
 		c.change(&opts)

@@ -35,6 +35,7 @@ type Options struct {
 	// The limits are zero if they are not given.
 	Timeout     time.Duration // for one run of a command
 	TimeLimit   time.Duration // for one search
+	RunLimit    int           // for one search
 	Preemptions *int
 
 	InvariantsOnly bool
@@ -127,7 +128,11 @@ func (opts *Options) checkOutputs() error {
 func (opts *Options) setDefaults() {
 	preemptions := 2
 	opts.Preemptions = cmp.Or(opts.Preemptions, &preemptions)
-	opts.Timeout, opts.TimeLimit = cmp.Or(opts.Timeout, 30*time.Second), cmp.Or(opts.TimeLimit, time.Minute)
+	opts.Timeout = cmp.Or(opts.Timeout, 30*time.Second)
+	// A limit in runs is for a verdict that does not depend on the machine's speed.
+	if opts.RunLimit == 0 {
+		opts.TimeLimit = cmp.Or(opts.TimeLimit, time.Minute)
+	}
 }
 
 // newReport returns the empty report of a search. names is nil outside a suite.

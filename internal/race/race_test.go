@@ -380,7 +380,7 @@ func TestReportWithPostgres(t *testing.T) {
 		{"order_once 'SELECT id FROM accounts WHERE id = 1 FOR SHARE;'", "SERIALIZABLE", "first lock"},
 		{"order_once '" + repeatableRead + "'", "SERIALIZABLE", "first lock"},
 		{"order_once '" + repeatableRead + lockAccount + "'", "does not renew the snapshot", "first lock"},
-		{"order_once 'SET TRANSACTION ISOLATION LEVEL SERIALIZABLE;'", "the verdict needs --upstream", "check, then"},
+		{"order_once 'SET TRANSACTION ISOLATION LEVEL SERIALIZABLE;'", "Those anomalies were not checked", "check, then"},
 		{`[ "$(sql 'SELECT count(*) FROM mutex')" = 1 ] || sql "INSERT INTO mutex VALUES ('$$')"`,
 			"check, then insert", "FOR UPDATE"},
 		{"edit 1 '" + manyColumns + `, length(session) AS "Profile_session"' "session = repeat('x', :Profile_session + 1)"`,

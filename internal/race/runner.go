@@ -31,9 +31,9 @@ type run struct {
 	violated []string // the invariants that are false
 
 	// states has the changes after each transaction that has changed rows, if one command has run
-	// alone. commits has the number of each of those transactions, as txnNumber counts.
+	// alone. commits has the first step that has written in each of those transactions.
 	states    []outcome.Changes
-	commits   []int
+	commits   []*gate.Request
 	serial    []report.Serial // in a serial run, what each command has done
 	writers   int             // the transactions that may have changed rows
 	hit       *gate.Request   // that the schedule's fault has hit, or nil
@@ -42,8 +42,31 @@ type run struct {
 	stall *stallError
 }
 
-// txnNumber returns how many transactions of the run have begun before that of a step.
-func (r *run) txnNumber(step *gate.Request) int { return step.Txn - r.steps[0].Txn }
+// firstWrite returns the first step of a transaction that has written, or nil.
+func (r *run) firstWrite(txn int) *gate.Request {
+	for _, step := range r.steps {
+		if step.Txn == txn && hasWritten(step) {
+			return step
+		}
+	}
+	return nil
+}
+
+// isLikeHitTxn reports whether a step, of any run, is a write like the first one of the transaction that the fault
+// has hit.
+func (r *run) isLikeHitTxn(step *gate.Request) bool {
+	first := cmp.Or(r.firstWrite(r.hit.Txn), r.hit) // the fault can have failed that write
+	return hasWritten(step) && shapeOf(step) == shapeOf(first)
+}
+
+// hasCommittedSinceFault reports whether a transaction after the one that the fault has hit has committed a change.
+func (r *run) hasCommittedSinceFault() bool {
+	if r.hit == nil {
+		return false
+	}
+	later := run{steps: r.steps[slices.Index(r.steps, r.hit)+1:]}
+	return slices.ContainsFunc(later.committed(), hasChangedRows)
+}
 
 // committed returns the statements of the transactions that have committed.
 func (r *run) committed() (all []*gate.Statement) {

@@ -265,7 +265,7 @@ func (s *scheduler) advance(ctx context.Context, r *gate.Request) error {
 		}
 		if changes.TablesChangedSince(s.lastState) != nil {
 			s.result.states, s.lastState = append(s.result.states, changes), changes
-			s.result.commits = append(s.result.commits, r.Txn-s.result.steps[0].Txn)
+			s.result.commits = append(s.result.commits, s.result.firstWrite(r.Txn))
 		}
 	}
 	s.gate.Pass(r)

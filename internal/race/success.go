@@ -39,7 +39,8 @@ func (b *baselines) claimsSuccess(command int, own commandRun, successes []comma
 				alike = append(alike, usual)
 			}
 		}
-		return len(alike) > 0 && !hasZeroRowCount(answer, alike)
+		isZeroData := own.hasCommittedSinceFault && slices.Contains(own.resultNumbers(), 0)
+		return len(alike) > 0 && (isZeroData || !hasZeroRowCount(answer, alike))
 	})
 }
 
@@ -57,20 +58,29 @@ func (b *baselines) differsOnlyInData(command int, r *run, normal []*run) bool {
 // hasOtherTally reports whether a number of the answer has become 0, or is no longer 0, and does not come from the
 // database. The program has then counted something, as in "0 sent" or "errors: 1".
 func (c commandRun) hasOtherTally(usual commandRun) bool {
-	var data []string
-	for _, st := range c.statements {
-		if !st.Has("count (") {
-			data = append(data, (&outcome.Answer{Stdout: fmt.Sprint(st.Rows)}).Numbers()...)
-		}
-	}
+	data := c.resultNumbers()
 	got, want := c.answer.Numbers(), usual.answer.Numbers()
 	for i := range min(len(got), len(want)) {
-		isEqual := func(n string) bool { return valueOf(n) == valueOf(got[i]) }
-		if (valueOf(got[i]) == 0) != (valueOf(want[i]) == 0) && !slices.ContainsFunc(data, isEqual) {
+		if (valueOf(got[i]) == 0) != (valueOf(want[i]) == 0) && !slices.Contains(data, valueOf(got[i])) {
 			return true
 		}
 	}
 	return false
+}
+
+// resultNumbers returns the numbers that the command's queries have returned as data. A count can instead tell how
+// much work was done, unless the command has committed a change since the fault. A toggle whose retry has undone it
+// then prints "0 likes", and reports no failure.
+func (c commandRun) resultNumbers() (numbers []float64) {
+	for _, st := range c.statements {
+		if st.Has("count (") && !c.hasCommittedSinceFault {
+			continue
+		}
+		for _, number := range (&outcome.Answer{Stdout: fmt.Sprint(st.Rows)}).Numbers() {
+			numbers = append(numbers, valueOf(number))
+		}
+	}
+	return numbers
 }
 
 // valueOf returns the value of an element of Answer.Numbers.

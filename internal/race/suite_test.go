@@ -146,7 +146,7 @@ func TestFlagsFollowTheSuite(t *testing.T) {
 		return Options{
 			Init: list(), Setup: list(), Invariants: list(), Ignore: list(), App: text, Ready: text, Upstream: &text,
 			Only: text, Save: path, JUnit: path, Timeout: time.Duration(n), TimeLimit: time.Duration(n),
-			Preemptions: &n, Accept: list(), FailOn: list(),
+			RunLimit: n, Preemptions: &n, Accept: list(), FailOn: list(),
 		}
 	}
 	suite, onlySuite := filled("suite", 1), Options{}

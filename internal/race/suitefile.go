@@ -137,10 +137,11 @@ func (f *suiteFile) setFlag(key string, value any) error {
 		_, isText := v.(string)
 		_, isBool := v.(bool)
 		_, wantsBool := f.flags.Lookup(key).Value.(interface{ IsBoolFlag() bool })
+		wantsNumber := key == "preemptions" || key == "run-limit"
 		switch {
 		case wantsBool && !isBool:
 			return fmt.Errorf("%s takes true or false", key)
-		case !wantsBool && !isText && key != "preemptions":
+		case !wantsBool && !isText && !wantsNumber:
 			examples := map[string]string{"timeout": "30s", "time-limit": "1m", "only": "races"}
 			return fmt.Errorf(`%s takes a text in quotes, such as "%s"`, key, cmp.Or(examples[key], "..."))
 		}
@@ -167,7 +168,8 @@ func (f *suiteFile) addCommand(name string, value any) error {
 	switch {
 	// TOML puts a key that is written at the end of the file into the last table.
 	case slices.Contains(repeatable, name) && line == "", name == "app", name == "ready",
-		name == "upstream", name == "invariant", name == "timeout", name == "time-limit", name == "expect-failure":
+		name == "upstream", name == "invariant", name == "timeout", name == "time-limit", name == "run-limit",
+		name == "expect-failure":
 		return fmt.Errorf("%s is a setting: move it above [commands]", name)
 	case strings.TrimSpace(line) == "":
 		return fmt.Errorf(`the command %s must be a text in quotes, such as "curl -fs localhost:3000"`, name)
@@ -196,6 +198,7 @@ func (opts *Options) merge(file *Options) {
 	opts.Replay, opts.Preemptions = cmp.Or(opts.Replay, file.Replay), cmp.Or(opts.Preemptions, file.Preemptions)
 	opts.Save, opts.JUnit = cmp.Or(opts.Save, inDir(file.Save)), cmp.Or(opts.JUnit, inDir(file.JUnit))
 	opts.Timeout, opts.TimeLimit = cmp.Or(opts.Timeout, file.Timeout), cmp.Or(opts.TimeLimit, file.TimeLimit)
+	opts.RunLimit = cmp.Or(opts.RunLimit, file.RunLimit)
 	opts.Strict, opts.JSON = opts.Strict || file.Strict, opts.JSON || file.JSON
 	opts.InvariantsOnly = opts.InvariantsOnly || file.InvariantsOnly
 	opts.AllowsIncomplete = opts.AllowsIncomplete || file.AllowsIncomplete

@@ -227,6 +227,7 @@ func (b *baselines) judgeFault(ctx context.Context, r *run) (*verdict, error) {
 		return isSame || omitsValuesOf(got, s.of(command))
 	})
 	v.IsSilent = v.IsSilent || (isUnchanged && b.differsOnlyInData(command, r, all[0].samples))
+	v.IsUndone = isUnchanged && r.hasCommittedSinceFault()
 	v.AlwaysFails = all[0].samples[0].outcome.Answers[command].Code != 0
 	switch {
 	case v.IsSilent, !v.IsLost:
@@ -239,9 +240,7 @@ func (b *baselines) judgeFault(ctx context.Context, r *run) (*verdict, error) {
 	v.cause = v.Difference.Names()
 	if v.Kind == report.Fault { // the same columns can go wrong through several transactions
 		normal := all[0].samples[0]
-		if i := slices.IndexFunc(normal.steps, func(step *gate.Request) bool {
-			return normal.txnNumber(step) == r.txnNumber(r.hit) && hasWritten(step)
-		}); i >= 0 {
+		if i := slices.IndexFunc(normal.steps, r.isLikeHitTxn); i >= 0 {
 			v.cause = append(v.cause, shapeOf(normal.steps[i]))
 		}
 	}

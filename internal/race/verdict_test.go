@@ -453,7 +453,7 @@ func TestVerdictsOnFaults(t *testing.T) {
 	const steps = "B " + reads + "[0] | B " + writes + " | B DELETE FROM t -> DELETE 1 "
 	b := newBaselines([]string{"x", "y"}, map[string]string{"B": steps + "=> 2 - ok"})
 	normal := b.byOrder["B"].samples[0]
-	normal.states, normal.commits = []outcome.Changes{stateOf("1"), stateOf("2")}, []int{1, 2}
+	normal.states, normal.commits = []outcome.Changes{stateOf("1"), stateOf("2")}, normal.steps[1:]
 	_ = b.comparer.Ignore("stdout")
 	for _, c := range []struct {
 		hit           int
@@ -475,8 +475,8 @@ func TestVerdictsOnFaults(t *testing.T) {
 			t.Errorf("%+v: got %s", c, got)
 		}
 	}
-	normal.steps[0].Txn = 1 // now the read is in the transaction of the first write
 	r := parseRun(steps + "=> 3 - ok")
+	r.steps[0].Txn = 1 // now the read is in the transaction of the first write
 	r.schedule, r.hit = *schedule("B:conflict@1"), r.steps[0]
 	if got := describeVerdict(b.judge(t.Context(), r)); !strings.Contains(got, "t.n/UPDATE") {
 		t.Errorf("got %s", got)

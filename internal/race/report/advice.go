@@ -2,9 +2,11 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"conclave/internal/race/gate"
+	"conclave/internal/race/outcome"
 	"conclave/internal/race/search"
 	"conclave/util/text/phrase"
 )
@@ -14,9 +16,10 @@ const (
 	fixIdempotency = "Give each request an idempotency key, and insert it under a unique index in the " +
 		"same transaction, so that a retry changes nothing."
 	fixOneTxn    = "Make the writes that belong together one transaction."
-	fixSwallowed = "Do not swallow the error: report it, or retry the whole transaction. If the outcome of " +
-		"a commit is unknown, a retry needs an idempotency key. If the application does report it, let the " +
-		"command show that, as curl -f does."
+	fixSwallowed = "Do not swallow the error: report it, or retry the whole transaction if it has not committed. " +
+		"If the application does report it, let the command show that, as curl -f does."
+	fixUnknownOutcome = "If the outcome of a commit is unknown, look up whether it has succeeded, and then go on as " +
+		"without the error."
 )
 
 // explain returns a sentence that says what is wrong, and advice.
@@ -31,8 +34,7 @@ func (f *Finding) explain() (summary, fix string) {
 // generalAdvice is for a finding that matches no pattern.
 func (f *Finding) generalAdvice() string {
 	if f.Schedule.Fault != "" {
-		return "Make the command one transaction, and after an error retry all of it, or fail. " +
-			"If the outcome of a commit is unknown, a retry needs an idempotency key."
+		return "Make the command one transaction, and after an error retry all of it, or fail. " + fixUnknownOutcome
 	}
 	return "Run each command as one SERIALIZABLE transaction, and retry after SQLSTATE 40001. Or " +
 		commonLock(HasFixedSnapshot(f.Events))
@@ -138,26 +140,31 @@ func (f *Finding) adviseOnLateRead() (fix string) {
 func (f *Finding) explainFault() (summary, fix string) {
 	name := search.Name(f.Command)
 	switch {
+	case f.hidesCommit() && f.IsUndone:
+		return name + " does not learn that its commit has succeeded, undoes it, and reports no failure.",
+			"Let the request name the state that it wants, in place of a change such as a toggle. " + fixUnknownOutcome
 	case f.repeatsCommit() && !f.IsLost:
 		return name + " does not learn that its commit has succeeded, and writes again.", fixIdempotency
 	case f.IsSilent && f.IsLost && f.AlwaysFails:
 		return name + " fails even without a fault, so its answer does not show that its writes are lost.",
 			"Run the command by itself, and make it exit with 0 when it has done its work."
-	case f.IsSilent && (f.IsLost || !f.repeatsWrite()):
+	case f.IsSilent && (f.IsLost || (!f.hidesCommit() && !f.repeatsWrite())):
 		return name + " reports no failure after a fault, but its writes are lost.", fixSwallowed
 	case f.Commits > 1:
 		fix = "Make the writes one transaction, and retry all of it."
+	case f.hidesCommit():
+		fix = fixUnknownOutcome
 	}
 	return "after a fault, " + name + " leaves rows that it never has without one.", fix
 }
 
-// repeatsWrite reports whether a write from before the fault runs again after it.
+// repeatsWrite reports whether a write from before the fault runs again after it, and can have caused the difference.
 func (f *Finding) repeatsWrite() bool {
 	shapes, isAfter := map[string]bool{}, false
 	for _, e := range f.Events {
 		for _, st := range e.Request.Statements {
 			if st.MayWrite() && (e.Request.Footprint.HasWrites() || e.Fault != "") {
-				if isAfter && shapes[st.Shape()] {
+				if isAfter && shapes[st.Shape()] && f.mayDamage(st) {
 					return true
 				}
 				shapes[st.Shape()] = shapes[st.Shape()] || !isAfter
@@ -168,9 +175,20 @@ func (f *Finding) repeatsWrite() bool {
 	return false
 }
 
-func (f *Finding) repeatsCommit() bool {
-	return strings.HasSuffix(f.Schedule.Fault, "-committed") && f.repeatsWrite()
+// mayDamage reports whether a statement has changed rows of a table that differs. A routine may write any table.
+func (f *Finding) mayDamage(st *gate.Statement) bool {
+	if st.IsIndirect {
+		return st.Err == nil
+	}
+	return st.Changed() > 0 && slices.ContainsFunc(f.Difference.Tables, func(t outcome.TableDifference) bool {
+		return st.Has(t.BareName())
+	})
 }
+
+// hidesCommit reports whether the fault has let a transaction commit without its client's knowledge.
+func (f *Finding) hidesCommit() bool { return strings.HasSuffix(f.Schedule.Fault, "-committed") }
+
+func (f *Finding) repeatsCommit() bool { return f.hidesCommit() && f.repeatsWrite() }
 
 func (f *Finding) explainError() (summary, fix string) {
 	err := f.Cause.Err

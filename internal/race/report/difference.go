@@ -124,7 +124,8 @@ func (w *writer) tableDifference(t outcome.TableDifference, wantLabel string, d 
 	}
 }
 
-// shownColumns returns the columns in which a pair differs or, of a single row, those that are compared.
+// shownColumns returns the columns in which a pair differs, or those of a single row. Columns that are not compared
+// are left out of a pair, and of a wide row that has more than its key without them.
 func shownColumns(t outcome.TableDifference, p rowPair) (columns []int) {
 	for i := range t.Columns {
 		if i >= min(len(p.got), len(p.want)) || p.got[i] != p.want[i] {
@@ -132,10 +133,14 @@ func shownColumns(t outcome.TableDifference, p rowPair) (columns []int) {
 		}
 	}
 	isLeftOut := func(i int) bool { return !t.IsCompared[i] && !t.Differs[i] }
-	if compared := slices.DeleteFunc(slices.Clone(columns), isLeftOut); len(compared) > 0 {
-		return compared
+	compared := slices.DeleteFunc(slices.Clone(columns), isLeftOut)
+	isSingle := p.got == nil || p.want == nil
+	hasValue := slices.ContainsFunc(compared, func(i int) bool { return !slices.Contains(t.Key, i) })
+	needsAll := isSingle && (len(columns) <= maxColumns || !hasValue)
+	if needsAll || len(compared) == 0 {
+		return columns
 	}
-	return columns
+	return compared
 }
 
 // rowText shows some columns of a row. Of a long value it shows where that differs from other's.

@@ -103,6 +103,7 @@ type Finding struct {
 	Command     int             // the command that has got an error or a fault, or whose answer differs
 	Cause       *gate.Statement // for an error or a conflict, the statement after which the command has given up
 	IsLost      bool            // after a fault, the rows are in an earlier state of the normal run
+	IsUndone    bool            // after a fault, the command has committed a change, yet the rows are the initial ones
 	IsSilent    bool            // after a fault, the answer is the normal one, apart from its data
 	AlwaysFails bool            // the command fails even without a fault
 	Commits     int             // the transactions that change rows in the normal run

@@ -504,3 +504,33 @@ save_with_status() {
 }
 
 lock_name() { { echo "BEGIN; SELECT pg_advisory_xact_lock($1);"; decrement; echo 'COMMIT;'; } | script; }
+
+# retrying runs its arguments again after an error.
+retrying() { "$@" 2>/dev/null || "$@"; }
+
+# toggle adds or removes a like, and prints their number.
+toggle() {
+    script <<'SQL'
+BEGIN;
+SELECT count(*) = 0 AS is_new FROM mutex WHERE name = 'like' \gset
+\if :is_new
+INSERT INTO mutex VALUES ('like');
+\else
+DELETE FROM mutex WHERE name = 'like';
+\endif
+SELECT count(*) AS likes FROM mutex \gset
+COMMIT;
+\echo :likes likes
+SQL
+}
+
+# register takes the duplicate key of its own first attempt for a failure, and logs that.
+register() { retrying sql "INSERT INTO mutex VALUES ('ann')" 2>/dev/null || sql "INSERT INTO log VALUES ('failed')"; }
+
+# take_turns makes two idempotent writes, $1 and $2, in an order that changes once its serial runs are over.
+take_turns() {
+    echo >>"$SCRATCH/runs"
+    runs=$(wc -l <"$SCRATCH/runs")
+    if [ "$runs" -gt 2 ] && [ $((runs % 2)) = 1 ]; then set -- "$2" "$1"; fi
+    retrying sql "$1" && retrying sql "$2"
+}
