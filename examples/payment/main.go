@@ -1,7 +1,7 @@
 // Payment charges an account once, and retries after a transient error. If a commit succeeds but
 // its outcome is unknown, the retry charges a second time:
 //
-//	conclave serve --init schema.sql --fault unknown-committed -- go run .
+//	go build && conclave race --only faults --init schema.sql ./payment
 //
 // With -idempotent, the transaction also records the request, and a retry changes nothing.
 package main

@@ -3,12 +3,15 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
+	"conclave/internal/race"
 	"conclave/internal/server"
 	"conclave/repl"
 	"conclave/repl/command"
+	"conclave/util/text/shellword"
 )
 
 // TestMain runs the example instead of the tests if the server has started the test binary.
@@ -20,8 +23,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// serve runs the example under `conclave serve`, and returns the output of both.
-func serve(t *testing.T, wantCode int, args ...string) string {
+// run runs a command of conclave, and returns its output with that of the example.
+func run(t *testing.T, wantCode int, args ...string) string {
 	t.Setenv("RUN_PAYMENT_EXAMPLE", "1")
 	out, err := os.Create(filepath.Join(t.TempDir(), "out"))
 	if err != nil {
@@ -30,32 +33,46 @@ func serve(t *testing.T, wantCode int, args ...string) string {
 	defer out.Close()
 	o := repl.Process(nil)
 	o.Stdout, o.Stderr = out, out
-	code := command.New(command.Scripts(), server.Command()).Run(o, append([]string{
-		"serve", "--init", "schema.sql", "--fault", "unknown-committed", "--", os.Args[0],
-	}, args...))
+	code := command.New(command.Scripts(), server.Command(), race.Command()).Run(o, args)
 	text, err := os.ReadFile(out.Name())
 	if code != wantCode || err != nil {
 		t.Fatalf("exit code %d, %v:\n%s", code, err, text)
 	}
-	_, afterURL, _ := strings.Cut(string(text), "\n")
-	return afterURL
+	return string(text)
 }
 
-func TestRetryChargesTwice(t *testing.T) {
-	got := serve(t, 1)
-	if !strings.Contains(got, "the balance is 40.00") || !strings.Contains(got, "possible duplicate") {
-		t.Errorf("want a second charge and a warning, got:\n%s", got)
+var serve = []string{"serve", "--init", "schema.sql", "--fault", "unknown-committed", "--", os.Args[0]}
+
+// checkGuide checks the output that the guide shows below a command. There "..." stands for omitted lines.
+func checkGuide(t *testing.T, commandEnd, output string) {
+	guide, err := os.ReadFile("../../docs/guides/retries.md")
+	_, shown, isFound := strings.Cut(string(guide), commandEnd+"\n")
+	if err != nil || !isFound {
+		t.Fatalf("the guide (%v) has no command that ends in %s", err, commandEnd)
 	}
-	manual, err := os.ReadFile("../../docs/guides/retries.md")
-	if err != nil || !strings.Contains(string(manual), got) {
-		t.Errorf("docs/guides/retries.md (%v) does not show this output:\n%s", err, got)
+	shown, _, _ = strings.Cut(shown, "```")
+	for line := range strings.Lines(shown) {
+		if line != "...\n" && !strings.HasPrefix(line, "postgres://") && !strings.Contains(output, line) {
+			t.Errorf("the guide shows %q, but the output is:\n%s", line, output)
+		}
 	}
 }
+
+func TestRetryChargesTwice(t *testing.T) { checkGuide(t, "-- ./payment", run(t, 1, serve...)) }
 
 func TestIdempotencyKeyChargesOnce(t *testing.T) {
-	got := serve(t, 0, "-idempotent")
+	got := run(t, 0, append(serve, "-idempotent")...)
 	if !strings.Contains(got, "the balance is 70.00") || !strings.Contains(got, "1 fault") ||
-		strings.Contains(got, "possible duplicate") {
-		t.Errorf("want one charge despite the fault, and no warning, got:\n%s", got)
+		!strings.Contains(got, "no certain repetition") {
+		t.Errorf("want one charge despite the fault, and no duplicate, got:\n%s", got)
 	}
+}
+
+func TestRaceJudgesBothVersions(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("the command is quoted for a POSIX shell")
+	}
+	program := shellword.Quote(os.Args[0])
+	checkGuide(t, "schema.sql ./payment", run(t, 1, "race", "--only", "faults", "--init", "schema.sql", program))
+	checkGuide(t, "-idempotent'", run(t, 0, "race", "--only", "faults", "--init", "schema.sql", program+" -idempotent"))
 }
