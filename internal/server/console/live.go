@@ -47,12 +47,13 @@ func (l *liveCluster) KillTerminal(name string) (string, error) {
 }
 
 func (l *liveCluster) Reset() error {
-	if err := l.db.Reset(); err != nil {
+	notes, err := l.db.Reset()
+	if err != nil {
 		return dashboardError(err)
 	}
 	l.Lock()
 	defer l.Unlock()
-	l.list(session.Result{Stmt: lang.Reset{}, Status: session.OK})
+	l.list(session.Result{Stmt: lang.Reset{}, Status: session.OK, Notes: notes})
 	return nil
 }
 

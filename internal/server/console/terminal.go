@@ -372,12 +372,13 @@ func (t *terminal) loseTxnForMemory(st lang.Stmt, err *sqlerr.Error) {
 // reset runs RESET, and reports whether it has failed.
 func (t *terminal) reset() (hasFailed bool) {
 	r := session.Result{Stmt: lang.Reset{}, Statement: "RESET", Status: session.OK}
-	if err := t.host.Reset(); err != nil {
+	if notes, err := t.host.Reset(); err != nil {
 		r = errorResult(r.Stmt, sessionError(err))
 	} else {
 		r.Told = []string{"the cluster is as it was at the start, for every terminal"}
+		r.Notes = notes
 		if t.lost != nil {
-			r.Notes = []string{t.lost.name + " was discarded with its cluster"}
+			r.Notes = append(r.Notes, t.lost.name+" was discarded with its cluster")
 		}
 		t.lost = nil
 	}

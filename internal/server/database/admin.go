@@ -27,7 +27,7 @@ func (c *Conn) AdviseAdminLogin() string {
 }
 
 // Reset runs RESET for the dashboard, which must not hold the mutex.
-func (db *DB) Reset() *sqlerr.Error { return db.reset() }
+func (db *DB) Reset() (notes []string, _ *sqlerr.Error) { return db.reset() }
 
 // NoteUncountedTxn records that the dashboard has run a transaction, which the report does not count.
 func (db *DB) NoteUncountedTxn() { db.faults.NoteUncounted() }

@@ -83,12 +83,20 @@ func (c *Conn) DescribeCommand(command conn.Command) ([]schema.Column, *sqlerr.E
 	return result.Columns, err
 }
 
+// checkPermission returns an error if the connection's user may not run cmd.
+func (c *Conn) checkPermission(cmd *Command) *sqlerr.Error {
+	if cmd.needsAdmin() && !c.IsAdmin && !c.mayWriteKeys(cmd) {
+		return sqlerr.New(sqlerr.InsufficientPrivilege,
+			"permission denied: %s affects other users", cmd.word).Advise("%s", c.AdviseAdminLogin())
+	}
+	return nil
+}
+
 // RunCommand implements conn.Backend.
 func (c *Conn) RunCommand(command conn.Command) (conn.Result, *sqlerr.Error) {
 	cmd := command.(*Command)
-	if cmd.needsAdmin() && !c.IsAdmin && !c.mayWriteKeys(cmd) {
-		return conn.Result{}, sqlerr.New(sqlerr.InsufficientPrivilege,
-			"permission denied: %s affects other users", cmd.word).Advise("%s", c.AdviseAdminLogin())
+	if err := c.checkPermission(cmd); err != nil {
+		return conn.Result{}, err
 	}
 	if cmd.statement != nil && cmd.statement.WritesKeys() && c.SQL.InBlock() {
 		c.warnOfAutocommit(cmd)
@@ -98,7 +106,11 @@ func (c *Conn) RunCommand(command conn.Command) (conn.Result, *sqlerr.Error) {
 		name, err := c.db.backup()
 		return TextResult(name), err
 	case "RESET":
-		return TextResult("ok"), c.db.reset()
+		notes, err := c.db.reset()
+		for _, note := range notes {
+			c.SQL.Warn(note)
+		}
+		return TextResult("ok"), err
 	case "CHECK":
 		level, ok := ParseLevel(cmp.Or(cmd.args, string(c.db.config.Level)))
 		if !ok {

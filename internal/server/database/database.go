@@ -262,10 +262,10 @@ func (db *DB) markClosed() {
 func (db *DB) cluster() *engine.Cluster { return db.console.Cluster() }
 
 // reset replaces the cluster by a newly initialized one. The open transactions of all connections
-// fail.
-func (db *DB) reset() *sqlerr.Error {
+// fail. Like the settings, the invariants become those of the start, and notes names the others.
+func (db *DB) reset() (notes []string, _ *sqlerr.Error) {
 	if err := db.checkReset(); err != nil {
-		return err
+		return nil, err
 	}
 	db.resetting.Lock()
 	defer db.resetting.Unlock()
@@ -273,7 +273,7 @@ func (db *DB) reset() *sqlerr.Error {
 	db.spare = nil
 	if console == nil {
 		if console, err = db.build(); err != nil {
-			return sqlerr.New(sqlerr.InternalError, "RESET failed: %v", err)
+			return nil, sqlerr.New(sqlerr.InternalError, "RESET failed: %v", err)
 		}
 	}
 	if db.buildTime < maxSpareBuildTime {
@@ -283,6 +283,7 @@ func (db *DB) reset() *sqlerr.Error {
 	defer db.unlock()
 	db.findings.add(db.finalFindings())
 	db.tracing.resume(db)
+	notes = describeDroppedInvariants(db.cluster(), console.Cluster())
 	db.console = console
 	db.parts = db.newPartChecker()
 	for gid := range db.prepared {
@@ -294,7 +295,21 @@ func (db *DB) reset() *sqlerr.Error {
 	for _, c := range db.conns {
 		c.reattach()
 	}
-	return nil
+	return notes, nil
+}
+
+// describeDroppedInvariants returns a sentence for each invariant that a new cluster lacks.
+func describeDroppedInvariants(old, replacement *engine.Cluster) (notes []string) {
+	isKept := map[string]bool{}
+	for _, v := range replacement.Tooling().Invariants() {
+		isKept[v.Name] = true
+	}
+	for _, v := range old.Tooling().Invariants() {
+		if !isKept[v.Name] {
+			notes = append(notes, "invariant "+v.Name+" is dropped: a server keeps only those of --init")
+		}
+	}
+	return notes
 }
 
 // maxSpareBuildTime keeps a large cluster from getting a spare, which would double its memory.

@@ -136,7 +136,11 @@ func (h *TerminalHost) RunCommand(cmd *Command) (conn.Result, *sqlerr.Error) {
 }
 
 // Reset runs RESET, without the mutex.
-func (h *TerminalHost) Reset() *sqlerr.Error {
-	_, err := h.RunCommand(&Command{word: "RESET"})
-	return err
+func (h *TerminalHost) Reset() (notes []string, _ *sqlerr.Error) {
+	if err := h.c.checkPermission(&Command{word: "RESET"}); err != nil {
+		return nil, err
+	}
+	h.c.db.unlock()
+	defer h.c.lock()
+	return h.c.db.reset()
 }
