@@ -1,6 +1,7 @@
 package repl
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"time"
@@ -106,6 +107,24 @@ func (o *Options) Config() session.Config {
 		Dir:     o.Data,
 		Tooling: session.ToolingConfig{Exercises: grade.BuiltIn{}, OwnsCluster: true},
 	}
+}
+
+// IgnoreClusterFlags clears the flags such as --nodes, for a built-in lesson or exercise, and says so if
+// there are any.
+func (o *Options) IgnoreClusterFlags(name string) {
+	hasCounts := o.Nodes != 0 || o.Replicas != 0
+	hasLayout := o.Splits != nil || o.Sites != nil
+	if !hasCounts && !hasLayout && o.Seed == 0 {
+		return
+	}
+	fmt.Fprintf(o.Stderr, "conclave: %s runs on its own cluster, so flags such as --nodes do not apply to it\n",
+		lang.Escape(name))
+	o.Nodes = 0
+	o.Seed = 0
+	o.Splits = nil
+	o.Replicas = 0
+	o.Sites = nil
+	o.NodeNames = ""
 }
 
 // interruptGrace is how long a statement may take to stop after Ctrl-C before a script exits

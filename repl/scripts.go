@@ -29,6 +29,8 @@ type script struct {
 	stmts    []lang.Statement
 	isLesson bool
 	source   []byte
+	// isBuiltIn means that the script is a built-in lesson, and runs on its own cluster.
+	isBuiltIn bool
 }
 
 // parseAll reads and parses every script before any runs, and prints all their errors.
@@ -36,7 +38,7 @@ func parseAll(o *Options) ([]script, bool) {
 	var scripts []script
 	ok := true
 	names := o.NodeNames
-	add := func(name string, src []byte, err error) {
+	add := func(name string, src []byte, isBuiltIn bool, err error) {
 		if err != nil {
 			ok = false
 			fmt.Fprintln(o.Stderr, "conclave: "+lang.Escape(err.Error()))
@@ -60,14 +62,14 @@ func parseAll(o *Options) ([]script, bool) {
 				fmt.Fprintln(o.Stderr, lang.Escape(fmt.Sprintf("%s:%d: fix: %s", name, e.Pos.Line, line)))
 			}
 		}
-		scripts = append(scripts, script{name, stmts, lesson.Of(name, src).Number > 0, src})
+		scripts = append(scripts, script{name, stmts, lesson.Of(name, src).Number > 0, src, isBuiltIn})
 	}
 	for _, name := range o.Names {
 		displayName, src, err := o.ReadScript(name)
-		add(displayName, src, err)
+		add(displayName, src, o.NamesLesson(name), err)
 	}
 	for i, expr := range o.Exprs {
-		add(fmt.Sprintf("-e%d", i+1), []byte(expr), nil)
+		add(fmt.Sprintf("-e%d", i+1), []byte(expr), false, nil)
 	}
 	return scripts, ok
 }
@@ -145,6 +147,16 @@ func (o *Options) ReadScript(name string) (displayName string, src []byte, err e
 	return name, nil, fmt.Errorf("%s: %w%s", name, paths.Cause(err), hint)
 }
 
+// NamesLesson reports whether an argument stands for a built-in lesson, which then gets a cluster of its own.
+// With a data folder, a lesson is a script like any other.
+func (o *Options) NamesLesson(name string) bool {
+	if info, err := os.Stat(name); (err == nil && !info.IsDir()) || o.Data != "" {
+		return false
+	}
+	_, err := lesson.Open(o.Lessons, name, nil)
+	return err == nil
+}
+
 // isStdin reports whether an argument stands for standard input.
 func isStdin(name string) bool {
 	if name != "-" {
@@ -215,7 +227,11 @@ func runScripts(o *Options) (code int) {
 		perCluster = len(scripts)
 	}
 	for i := 0; i < len(scripts) && !r.interrupted.Load() && !r.out.failed(); i += perCluster {
-		if err := r.startCluster(o.Config()); err != nil {
+		options := *o
+		if scripts[i].isBuiltIn {
+			options.IgnoreClusterFlags(o.Names[i])
+		}
+		if err := r.startCluster(options.Config()); err != nil {
 			return usageError(o, err)
 		}
 		if i == 0 {
@@ -246,7 +262,7 @@ func (r *runner) runOnCluster(scripts []script) {
 		}
 		r.isLesson = s.isLesson
 		r.echo = r.echo || (s.isLesson && r.text != nil) // lessons are echoed to pipes and files too
-		more = r.runAll(s.stmts, session.Place{File: s.name})
+		more = r.runAll(s.stmts, session.Place{File: s.name, IsLesson: s.isBuiltIn})
 		if more {
 			r.endScript(s.name, s.source)
 			sess.Tooling().EndScript(tooling.ScriptFollows)

@@ -372,11 +372,19 @@ func loadScript(o *repl.Options, args []string) (script *drive.Script, isValid b
 	if !isNamed && len(src) == 0 {
 		return nil, true
 	}
+	isLesson := isNamed && o.NamesLesson(args[0])
+	if isLesson {
+		o.IgnoreClusterFlags(args[0])
+	}
 	script, errs := drive.ParseFor(name, src, o.NodeNames)
 	for _, e := range errs {
 		fmt.Fprintln(o.Stderr, e.Error())
 	}
-	return script, script != nil
+	if script == nil {
+		return nil, false
+	}
+	script.IsLesson = isLesson
+	return script, true
 }
 
 // readPiped returns all of standard input if that is a pipe or a file, and otherwise nothing.

@@ -90,6 +90,9 @@ func (d *diagramFlags) run(o *repl.Options, args []string) int {
 	if err := userfile.CheckReport("-o", file, scriptrun.InputFiles(args...)...); err != nil {
 		return Usage(o, "diagram", "%v", err)
 	}
+	if name := args[len(args)-1]; o.NamesLesson(name) {
+		o.IgnoreClusterFlags(name)
+	}
 	script, err := loadScript(o, args)
 	if err != nil {
 		return Usage(o, "diagram", "%v", err)

@@ -60,7 +60,9 @@ func (e *exerciseFlags) run(o *repl.Options, args []string) int {
 			"--solution")
 	}
 	chosen, isBuiltIn := grade.FindExercise(args[0])
-	if !isBuiltIn {
+	if isBuiltIn {
+		o.IgnoreClusterFlags(chosen.Name)
+	} else {
 		if _, err := os.Stat(args[0]); err != nil {
 			return Usage(o, "exercise", "there is no exercise %s%s", args[0], nearExercise(args[0]))
 		}
@@ -92,6 +94,7 @@ func loadRubric(o *repl.Options, name string) (*grade.Rubric, error) {
 	}
 	if info, statErr := os.Stat(name); statErr != nil || info.IsDir() {
 		if e, found := grade.FindExercise(name); found {
+			o.IgnoreClusterFlags(e.Name)
 			return e.Rubric, nil
 		}
 	}

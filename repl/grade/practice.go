@@ -54,7 +54,9 @@ func (r *Rubric) submissionName() string {
 // Open returns sessions for solving the exercise at the prompt: the set-up has run, and SCORE
 // grades the run so far as `conclave grade` would grade its SAVE. SOURCE of such a file continues it.
 func (r *Rubric) Open(config session.Config) (sess *session.Sessions, err error) {
-	if sess, err = r.runSetup(config, nil); err != nil {
+	promptConfig := config
+	promptConfig.Tooling.RubricFile = r.File
+	if sess, err = r.runSetup(promptConfig, nil); err != nil {
 		return nil, err
 	}
 	sess.SetPolicy(session.Prompt)

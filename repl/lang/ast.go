@@ -22,8 +22,11 @@ type Statement struct {
 	Arrow    bool   // an EXPECT that was written as `=>` after the previous statement
 	IsSaved  bool   // the statement is in a script that SAVE wrote
 	IsHidden bool   // LESSON runs the statement without showing it
-	Node     Stmt
-	Remark   string // the message of the warning about a probable typing mistake, or ""
+	// IsOfLesson means that the statement belongs to a lesson or an exercise, wherever it runs.
+	IsOfLesson bool
+
+	Node   Stmt
+	Remark string // the message of the warning about a probable typing mistake, or ""
 	// Txn, if not 0, is the ID in a statement such as COMMIT T1. It must be that of the session's open
 	// transaction.
 	Txn TxnID

@@ -161,7 +161,8 @@ type (
 		// Names has the labels of SITES, or the names that NODES has in place of a number.
 		Names nodename.Table
 	}
-	Reset struct{} // RESET
+	// Reset is RESET. IsFormat4 means that it keeps no invariant, as in a saved run of format 4 or older.
+	Reset struct{ IsFormat4 bool }
 	// Split is SPLIT key [ON node].
 	Split struct {
 		Key     string

@@ -29,6 +29,7 @@ var formatSteps = [...]func(line string) string{
 	1: markRefusedSetting,
 	2: markLegacyImport,
 	3: markFormat3Import,
+	4: markFormat4Reset,
 }
 
 // saveFormat is the format that SAVE writes.
@@ -240,6 +241,13 @@ func isGrowingReport(st Stmt) bool {
 // RefusalComment ends the line of a saved refusal with the code TYPE, which has other meanings too.
 const RefusalComment = "# not supported"
 
+// LessonComment ends the saved line of a declaration that a lesson or an exercise has made.
+const LessonComment = "# of a lesson or an exercise"
+
+func hasLessonComment(line string) bool {
+	return strings.HasSuffix(strings.TrimSpace(line), LessonComment)
+}
+
 // refusalCode returns the error code that a line expects if that means "unknown or unsupported", or else "".
 func refusalCode(expected Expectation, line string) string {
 	code, _ := expected.(ExpectError)
@@ -415,6 +423,11 @@ func markImport(line, option string) string {
 	}
 	return head + " " + option + rest
 }
+
+var savedReset = lazy.Regexp(`^((?:\S+: )?RESET)(\s*(?:=>.*)?)$`)
+
+// markFormat4Reset adds FORMAT4 to a RESET, which dropped every invariant up to format 4.
+func markFormat4Reset(line string) string { return savedReset().ReplaceAllString(line, "$1 FORMAT4$2") }
 
 // savedWhen matches a WHEN up to its prefix, the name of the service within that, and the next keyword.
 var savedWhen = lazy.Regexp(`^((?:\S+: |AFTER \S+ )*WHEN (\S+) PREFIX (?:"(?:\\.|[^"\\])*"|\S+)) (RESUME|DO) `)

@@ -351,6 +351,7 @@ func (p *Parser) add(toks, expected []token) {
 // parse parses the tokens of one statement or, if arrow is set, of an expectation.
 func (p *Parser) parse(at Pos, toks []token, arrow bool) {
 	st := Statement{Pos: at, Session: p.session, Arrow: arrow, IsSaved: p.isSaved, names: p.names.current}
+	st.IsOfLesson = p.isSaved && hasLessonComment(p.lex.src)
 	if !arrow {
 		st.canonical = canonicalSource(p.lex.src[p.lex.stmtStart:], toks)
 		st.Node = parseFast(toks)

@@ -195,7 +195,8 @@ var checkRows = []Row{
 			"and at every later commit that writes one of them. A violating transaction still commits, " +
 			"and returns the error INVARIANT. If no client receives that error, as with AFTER, a service or an unknown " +
 			"outcome, the running or the next statement returns it. CHECK fails while the sum is wrong. " +
-			"If the sum is wrong already, the invariant is set, with that error. " +
+			"If the sum is wrong already, the invariant is set, with that error. CLUSTER drops it, and so " +
+			"does RESET unless it holds on the new cluster. " +
 			"Put white space around the =.",
 		Example: "PUT ann 10; PUT bob 20; INVARIANT money SUM KEYS ann bob = 30"},
 	{Form: "EXPLORE file [CRASHES n] [DROPS n] [DUPS n] [DELAYS n] [EXPECT] [TOGETHER]",
@@ -252,8 +253,10 @@ var clusterRows = []Row{
 			"and excludes SPLIT. NODES order store delivery gives the nodes names: see HELP NAMES. " +
 			"SITES A=100 | B=50 sets up a textbook's example: see HELP SITES.",
 		Example: "CLUSTER NODES 4 SEED 7; NODES => ROWS 4"},
-	{Form: "RESET", Stmt: Reset{}, Does: trait.ReplacesCluster | trait.Configures,
-		Text:    "Creates a fresh cluster with the current options.",
+	{Form: "RESET [FORMAT4]", Stmt: Reset{}, Does: trait.ReplacesCluster | trait.Configures,
+		Text: "Creates a fresh cluster with the current options. Your settings last, and so does each " +
+			"INVARIANT of yours that holds on the new cluster. Those of a lesson or an exercise end, as at " +
+			"CLUSTER. FORMAT4 marks the RESET of an older saved run, which keeps no invariant.",
 		Example: "PUT bob 1; RESET; GET bob => NIL"},
 	{Form: "SPLIT key [ON node]", Stmt: Split{}, Does: Steps,
 		Text: "Splits a range at a key. ON places the new range, which must then be empty, on " +

@@ -57,6 +57,7 @@ func (t Tooling) SetPreviewHandler(handle func(text string)) (previous func(text
 
 // explore runs the model checker on a script.
 func (an analyzer) explore(call *stmt.Call, st lang.Explore) *Error {
+	an.config = an.config.forPlace(call.Place)
 	if an.config.Explore == nil {
 		return errs.New(errcode.Syntax, "EXPLORE is not available here.")
 	}
@@ -129,6 +130,7 @@ type Comparer func(script Script, names []string, config Config,
 
 // compare runs a script under several configurations.
 func (an analyzer) compare(call *stmt.Call, st lang.Compare) *Error {
+	an.config = an.config.forPlace(call.Place)
 	if an.config.Compare == nil {
 		return errs.New(errcode.Syntax, "COMPARE is not available here.")
 	}

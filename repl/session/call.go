@@ -72,6 +72,9 @@ func (s *Sessions) run(st lang.Statement, at Place, emit func(*Result)) {
 	if at.Line == 0 {
 		at.Line = st.Pos.Line
 	}
+	if st.IsOfLesson || s.config.isRubric(at) {
+		at.IsLesson = true
+	}
 	written := st.Spelling
 	s.line.isFollowed = written.IsFollowed
 	if st.Txn != 0 {

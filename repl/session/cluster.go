@@ -79,9 +79,10 @@ func (s *Sessions) useCluster(cluster *engine.Cluster, topology settings.Topolog
 	s.eventsOfEarlierClusters = s.eventsOfRun()
 	s.cluster = cluster
 	s.limitHistory(s.settings.History.Max())
-	s.origin = origin{journal.Base{Settings: s.settings, Topology: topology},
-		s.journal.ID(s.runningEntry)}
+	s.origin = origin{s.declared(), s.journal.ID(s.runningEntry)}
+	s.origin.Topology = topology
 	s.open(clusterStore{cluster})
+	s.keepHoldingInvariants()
 	if s.journal.Dropped && s.settings.Journal != settings.KeepNone {
 		base := s.origin.Base
 		s.journal = journal.Journal{Base: &base} // a new cluster can start a new journal
@@ -98,36 +99,45 @@ func (s *Sessions) limitHistory(txns int) {
 // handleCluster creates a new cluster. Omitted arguments take their start-up values. LATENCY
 // and SITES override their settings for this cluster only.
 func handleCluster(s *Sessions, call *callState, st lang.Cluster) *Error {
-	base := s.baseOf(st)
-	before := s.settings
-	s.settings = base.Settings
-	if err := s.restart(call, base.Topology); err != nil {
-		s.settings = before
+	before := s.declared()
+	if err := s.restart(call, s.baseOf(st, call.Place)); err != nil {
 		return err
+	}
+	// A lesson's CLUSTER only sets the user's invariants aside.
+	if !call.Place.IsLesson {
+		call.noteInvariants(before, s.declared(), "it belongs to the old cluster")
 	}
 	s.tellLayout(call, st)
 	return nil
 }
 
-// baseOf returns the settings and the topology of the cluster that a CLUSTER creates.
-func (s *Sessions) baseOf(st lang.Cluster) journal.Base {
-	base := journal.Base{Settings: s.settings, Topology: s.config.defaultTopology().With(st)}
+// baseOf returns the declarations and the topology of the cluster that a CLUSTER creates.
+func (s *Sessions) baseOf(st lang.Cluster, at Place) journal.Base {
+	base := s.declarationsFor(at)
+	config := s.config.forPlace(at)
+	base.Topology = config.defaultTopology().With(st)
+	base.Invariants = nil
 	base.Settings.ClusterLatency = clusterLatency(st)
 	base.Settings.UseSites(base.Topology.Sites != nil)
+	// The user's RESET will keep this topology.
+	if base.Own != nil {
+		base.Own = new(*base.Own)
+		base.Own.Settings.UseSites(base.Topology.Sites != nil)
+	}
 	return base
 }
 
 // StartOn makes sessions that have run nothing start on the cluster of a CLUSTER, without journaling that
 // statement. It does nothing to other sessions, to a data folder or a store, or if the statement would fail.
-func (t Tooling) StartOn(st lang.Cluster) {
+func (t Tooling) StartOn(st lang.Cluster, at Place) {
 	s := t.sessions
 	isUnused := s.journal.Len() == 0 && !s.journal.Dropped && !t.IsInExercise()
 	if !isUnused || s.outsideState() != "" {
 		return
 	}
-	base, before := s.baseOf(st), s.settings
+	base, before := s.baseOf(st, at), s.declared()
 	if err := s.startFrom(&base); err != nil {
-		s.settings = before
+		s.useDeclarations(before)
 		return
 	}
 	s.journal.Base = &base
@@ -160,18 +170,46 @@ func clusterLatency(st lang.Cluster) *settings.Latency {
 	return &settings.Latency{Min: st.Latency.Min.D, Max: st.Latency.Max.D}
 }
 
-// handleReset recreates the cluster with the same topology.
-func handleReset(s *Sessions, call *callState,
-	_ lang.Reset) *Error {
-	return s.restart(call, s.origin.Topology)
+// handleReset recreates the cluster with the same topology, and with the invariants that hold on it.
+func handleReset(s *Sessions, call *callState, st lang.Reset) *Error {
+	before := s.declared()
+	restart := func(next journal.Base) *Error {
+		if st.IsFormat4 {
+			next.Invariants = nil
+		}
+		return s.restart(call, next)
+	}
+	err := restart(s.declarationsFor(call.Place))
+	// The user's settings may not work on a lesson's topology, as three-phase commit does not with replicas.
+	if err != nil && before.Own != nil && !call.Place.IsLesson {
+		own := *before.Own
+		own.Settings.UseSites(own.Topology.Sites != nil)
+		if restart(own) == nil {
+			call.Note("your own nodes and ranges return too, because " + strings.TrimSuffix(err.Message, "."))
+			err = nil
+		}
+	}
+	if err != nil {
+		return err
+	}
+	reason := "it does not hold on the new cluster"
+	if st.IsFormat4 {
+		reason = "this run was saved in an older format"
+	} else if s.settings.History == settings.KeepNone {
+		reason = "history is off"
+	}
+	call.noteInvariants(before, s.declared(), reason)
+	return nil
 }
 
-// restart replaces the cluster, and discards every session but main.
-func (s *Sessions) restart(call *callState, topology settings.Topology) *Error {
+// restart replaces the cluster by that of next, and discards every session but main.
+func (s *Sessions) restart(call *callState, next journal.Base) *Error {
+	before := s.declared()
 	old, lost := s.clients.all, lostKeysNote(s.cluster, call.Place, !s.journal.Dropped)
 	prepared := s.cluster.Prepared()
 	unfinished := s.unfinishedBeforeRestart(call.Place)
-	if err := s.enlisted.discard(func() error { return s.startCluster(topology) }); err != nil {
+	if err := s.enlisted.discard(func() error { return s.startFrom(&next) }); err != nil {
+		s.useDeclarations(before)
 		return errs.From(err)
 	}
 	for _, c := range old {
@@ -183,6 +221,7 @@ func (s *Sessions) restart(call *callState, topology settings.Topology) *Error {
 		call.Note(phrase.Txn(p.Txn) + ", prepared as " + lang.Quote(p.Name) + ", was discarded with its cluster")
 	}
 	call.Note(lost)
+	call.noteRestoredSettings(before, next)
 	s.enlisted.votes = votes{}
 	s.closeErrors(old...) // these sessions will run no further statement
 	s.addFailures(unfinished...)
@@ -272,7 +311,7 @@ func handleSet(s *Sessions, call *callState, st lang.Set) *Error {
 	if set.Trace != s.settings.Trace && !mayHideEvents {
 		s.cluster.LimitTrace(set.Trace)
 	}
-	s.settings = set
+	s.useSettings(call, st, set)
 	if st.Name == "gc" && s.dir != nil {
 		s.dir.gc.afterSet(s, call)
 	}

@@ -97,6 +97,26 @@ func (c *Config) defaultTopology() settings.Topology {
 	}
 }
 
+// forPlace returns the configuration of the clusters that a statement at the given place creates. The user's
+// defaults for CLUSTER do not apply to a lesson or an exercise.
+func (c Config) forPlace(at Place) Config {
+	if !at.IsLesson || c.isRubric(at) {
+		return c
+	}
+	c.Nodes = 0
+	c.Seed = 0
+	c.Splits = nil
+	c.Replicas = 0
+	c.Sites = nil
+	c.Names = ""
+	return c
+}
+
+// isRubric reports whether a place is in Tooling.RubricFile.
+func (c *Config) isRubric(at Place) bool {
+	return c.Tooling.RubricFile != "" && at.File == c.Tooling.RubricFile
+}
+
 // defaultSettings returns the settings at start-up.
 func (c *Config) defaultSettings() settings.Settings {
 	initial := settings.Default()

@@ -189,7 +189,11 @@ func handleInvariant(s *Sessions, call *callState, st lang.Invariant) *Error {
 		st.Span = lang.Span{HasFrom: true, From: from, HasTo: true, To: end}
 	}
 	s.violations.hasInvariant = true
-	return s.inspector().Invariant(call.shared(), st)
+	err := s.inspector().Invariant(call.shared(), st)
+	if isSet := err == nil || err.Code == errcode.Invariant; isSet {
+		s.addInvariant(call.Place, st)
+	}
+	return err
 }
 
 // refuseEnlist returns an error if a script for the statement what, which runs its script many

@@ -83,7 +83,8 @@ func (c Config) findExercise(name string) *exercise.Exercise {
 		return nil
 	}
 	c.practice = nil
-	return c.Tooling.Exercises.Find(name, c)
+	c.Tooling.RubricFile = ""
+	return c.Tooling.Exercises.Find(name, c.forPlace(Place{IsLesson: true}))
 }
 
 // checkPractice returns an error for a statement that the submission to an exercise cannot contain.
@@ -139,7 +140,7 @@ func handleExercise(s *Sessions, call *callState, st lang.Exercise) *Error {
 	var failure *Error
 	run := func(stmts ...lang.Statement) {
 		for _, inner := range stmts {
-			s.run(inner, Place{File: e.Name}, func(r *Result) {
+			s.run(inner, Place{File: e.Name, IsLesson: true}, func(r *Result) {
 				if failure == nil && r.Error != nil {
 					failure = errs.New(r.Error.Code, "the set-up fails: %s", r.Error.Message)
 				}

@@ -76,7 +76,7 @@ func TestSaveExpandsLesson(t *testing.T) {
 		t.Fatal(err)
 	}
 	exec(t, s, "PUT z 1; LESSON 1; SAVE run.kv")
-	for _, line := range []string{"CLUSTER NODES 3 SEED 1 SPLIT j s => OK\n",
+	for _, line := range []string{"CLUSTER NODES 3 SEED 1 SPLIT j s => OK " + lang.LessonComment + "\n",
 		"alice: GET a => 1\n"} {
 		if !strings.Contains(saved, line) {
 			t.Errorf("%q is not in\n%s", line, saved)

@@ -167,6 +167,6 @@ func (s *Sessions) startFrom(b *journal.Base) error {
 	if b == nil {
 		return nil
 	}
-	s.settings = b.Settings
+	s.useDeclarations(*b)
 	return s.startCluster(b.Topology)
 }

@@ -96,6 +96,10 @@ func (s *Sessions) removeInvariantsExcept(kept []string) {
 			s.cluster.Tooling().RemoveInvariant(name)
 		}
 	}
+	// A later RESET must not set them again.
+	s.invariants = slices.DeleteFunc(slices.Clone(s.invariants), func(st lang.Invariant) bool {
+		return !slices.Contains(kept, st.Name)
+	})
 }
 
 // cancelWaiting cancels the blocked statements, and then rolls back the transactions of the clients

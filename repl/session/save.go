@@ -205,8 +205,8 @@ func (w *scriptWriter) line(s string) {
 	w.text.WriteByte('\n')
 }
 
-// preamble returns the statements that reproduce the start of the run anywhere: its CLUSTER, and
-// the settings that differ from the defaults or that the run changes.
+// preamble returns the statements that reproduce the start of the run anywhere: its CLUSTER,
+// the settings that differ from the defaults or that the run changes, and the invariants that RESET has kept.
 func (w *scriptWriter) preamble() []lang.Statement {
 	set, topology := w.source.origin.Settings, w.source.origin.Topology
 	st := lang.Cluster{HasNodes: true, Nodes: lang.N(int64(topology.Nodes)), Split: topology.Splits}
@@ -253,6 +253,12 @@ func (w *scriptWriter) preamble() []lang.Statement {
 			opening = append(opening, settings.Statement(name, value)...)
 		}
 	}
+	for _, invariant := range w.source.origin.Invariants {
+		opening = append(opening, lang.Statement{Node: invariant})
+	}
+	for i := range opening {
+		opening[i].IsOfLesson = w.source.origin.Own != nil
+	}
 	return opening
 }
 
@@ -260,6 +266,7 @@ func (w *scriptWriter) preamble() []lang.Statement {
 // statement.
 func (w *scriptWriter) equivalent(e *journal.Entry) []lang.Statement {
 	st := e.Original()
+	st.IsOfLesson = e.At.IsLesson && isDeclaration(st.Node)
 	traits := lang.RowOf(st.Node).Does
 	_, isInvalid := st.Node.(lang.Invalid)
 	switch {
@@ -393,6 +400,9 @@ func (w *scriptWriter) write(st lang.Statement, results []Result) {
 			text += " " + r.Expectation("=>")
 			comment = refusalComment(r)
 		}
+	}
+	if st.IsOfLesson && comment == "" {
+		comment = " " + lang.LessonComment
 	}
 	w.statements++
 	w.line(lang.Ended(text) + comment)

@@ -80,10 +80,14 @@ type Sessions struct {
 // state is everything that BACK restores. It must be plain data, without closures or goroutines,
 // because package rewind snapshots it by reflection.
 type state struct {
-	store    Store
-	cluster  *engine.Cluster // the engine behind store, for fault injection and inspection
-	origin   origin
-	settings settings.Settings
+	store   Store
+	cluster *engine.Cluster // the engine behind store, for fault injection and inspection
+	origin  origin
+
+	// The declarations; see declarations.go.
+	settings   settings.Settings
+	invariants []lang.Invariant
+	own        *journal.Base
 
 	clients        clientSet
 	waiting        waitSet
@@ -131,6 +135,11 @@ func newSessions(config Config) (*Sessions, error) {
 		s.origin.Base = journal.Base{Settings: s.settings, Topology: s.config.defaultTopology()}
 		s.open(store)
 		return s, nil
+	}
+	// The first cluster is then the exercise's.
+	if config.Tooling.RubricFile != "" {
+		s.own = &journal.Base{Settings: s.settings, Topology: s.config.defaultTopology()}
+		s.own.Settings.UseSites(config.Sites != nil)
 	}
 	var err error
 	if config.Dir != "" {

@@ -137,6 +137,8 @@ func (f sourcedFile) run(statements []lang.Statement) *Error {
 	numDifferences := s.script.saved.numDifferences
 	s.script.depth++
 	outer := s.sourcedAhead
+	_, isLesson := f.caller.Result.Stmt.(lang.Lesson)
+	at := Place{File: f.path, IsLesson: isLesson || f.caller.Place.IsLesson}
 	for i, inner := range statements {
 		s.sourcedAhead = outer + len(statements) - i
 		if s.Left() || s.script.halted || s.cancelled() {
@@ -144,13 +146,12 @@ func (f sourcedFile) run(statements []lang.Statement) *Error {
 			break
 		}
 		if s.config.Sourced != nil {
-			_, isLesson := f.caller.Result.Stmt.(lang.Lesson)
 			s.config.Sourced(statements[i:], isLesson)
 			if s.Left() { // the user quit at a pause
 				break
 			}
 		}
-		s.run(inner, Place{File: f.path}, f.caller.emit)
+		s.run(inner, at, f.caller.emit)
 	}
 	s.sourcedAhead = outer
 	isSaved := len(statements) > 0 && statements[0].IsSaved && !s.needsExactReplay
@@ -376,8 +377,18 @@ func withFirstNote(emit func(*Result), note string) func(*Result) {
 	}
 }
 
-// Clean returns the statements that set up the cluster and settings that a lesson assumes.
+// Clean returns the statements that set up the cluster and settings that a lesson assumes. They
+// belong to the lesson, so the user's own settings return at the next RESET or CLUSTER.
 func (s *Sessions) Clean() []lang.Statement {
+	stmts := s.lessonSetup()
+	for i := range stmts {
+		stmts[i].IsOfLesson = true
+	}
+	return stmts
+}
+
+// lessonSetup returns the statements of Clean, without their author.
+func (s *Sessions) lessonSetup() []lang.Statement {
 	if s.external != nil {
 		return settings.Diff(s.settings, s.config.defaultSettings())
 	}

@@ -34,6 +34,9 @@ type ToolingConfig struct {
 
 	// Exercises provides the exercises of EXERCISE. If it is nil, there are none.
 	Exercises Exercises
+	// RubricFile, if not "", is the file of the exercise whose set-up the sessions start with. Nodes and the
+	// other defaults of CLUSTER apply to that set-up too.
+	RubricFile string
 
 	// HandleLimit receives the limits of a verdict of EXPLORE or COMPARE. If it is nil, the limits are
 	// part of the verdict's text.

@@ -100,7 +100,7 @@ func New(sess *session.Sessions, script *Script) *Driver {
 		script = &Script{}
 	}
 	if cluster, ok := script.openingCluster(); ok {
-		sess.Tooling().StartOn(cluster)
+		sess.Tooling().StartOn(cluster, script.place())
 	}
 	// The sessions then take snapshots, which make going back fast.
 	sess.ExpectBack()
@@ -112,7 +112,7 @@ func New(sess *session.Sessions, script *Script) *Driver {
 	return d
 }
 
-// Load replaces the script, and resets the cluster to the initial state that scripts assume.
+// Load makes a lesson the script, and resets the cluster to the initial state that lessons assume.
 func (d *Driver) Load(script *Script) {
 	// An exercise (a graded task) must keep its cluster, so the sessions refuse LESSON during one.
 	// Look tries that statement without journaling it.
@@ -121,6 +121,7 @@ func (d *Driver) Load(script *Script) {
 		d.action.notice = "EXERCISE OFF must come before a lesson"
 		return
 	}
+	script.IsLesson = true
 	d.pushUndoAtStepStart()
 	d.selectedView = noViewSelected
 	d.sess.Tooling().ForgetScript()
@@ -129,7 +130,7 @@ func (d *Driver) Load(script *Script) {
 		d.execute(reset, standaloneStmt)
 	}
 	if cluster, ok := script.openingCluster(); ok {
-		d.execute(lang.Statement{Node: cluster}, standaloneStmt)
+		d.execute(lang.Statement{Node: cluster, IsOfLesson: true}, standaloneStmt)
 	}
 	d.state = state{script: script, firstUndo: len(d.undo)}
 }

@@ -16,8 +16,11 @@ type Script struct {
 	// NodeNames has the names of the nodes before the first statement.
 	NodeNames nodename.Table
 
-	Name  string // the file name in results
-	Dir   string // base directory for SOURCE; "" means the directory of Name
+	Name string // the file name in results
+	Dir  string // base directory for SOURCE; "" means the directory of Name
+	// IsLesson means that the script's settings end at the user's next RESET or CLUSTER.
+	IsLesson bool
+
 	lines []string
 	stmts []lang.Statement
 
@@ -74,7 +77,9 @@ func (s *Script) openingCluster() (cluster lang.Cluster, ok bool) {
 	return cluster, false
 }
 
-func (s *Script) place() session.Place { return session.Place{File: s.Name, Dir: s.Dir} }
+func (s *Script) place() session.Place {
+	return session.Place{File: s.Name, Dir: s.Dir, IsLesson: s.IsLesson}
+}
 
 // stmtGroup holds the indexes of a statement group. A SAY without text only clears the caption, and
 // so joins the statement after it:

@@ -72,6 +72,7 @@ const (
 	flagNamed byte = 1 << iota
 	flagSourced
 	flagArrow
+	flagLesson
 	flagNodeNames    // the header ends with the names of the nodes
 	flagLikeTemplate // the header holds only a line offset; the rest is as in the template
 )
@@ -161,6 +162,9 @@ func (e *Entry) flags() (f byte) {
 	if e.Statement.Arrow {
 		f |= flagArrow
 	}
+	if e.At.IsLesson {
+		f |= flagLesson
+	}
 	if e.Names != "" {
 		f |= flagNodeNames
 	}
@@ -241,6 +245,7 @@ func (j *Journal) decodeHeader(i int) (e Entry, text []byte) {
 		e.Names = nodename.Table(j.shared.list[number()])
 	}
 	e.Statement.Arrow = flags&flagArrow != 0
+	e.At.IsLesson = flags&flagLesson != 0
 	return j.withExtra(e), b
 }
 

@@ -2,6 +2,7 @@ package journal
 
 import (
 	"conclave/engine/errcode"
+	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
@@ -11,10 +12,15 @@ import (
 // front. When it reaches its limit it is dropped entirely, and BACK and SAVE fail until CLUSTER or
 // RESET starts a new one.
 
-// Base is the state in which a journal starts: a new cluster with these settings and topology.
+// Base is the state in which a journal starts: a new cluster with these settings, topology and
+// invariants.
 type Base struct {
-	Settings settings.Settings
-	Topology settings.Topology
+	Settings   settings.Settings
+	Topology   settings.Topology
+	Invariants []lang.Invariant
+	// Own has what the user has declared, if a lesson or an exercise has declared something since.
+	// Otherwise it is nil. It is shared, and so never modified.
+	Own *Base
 }
 
 // IsFull reports whether the journal has reached limit.

@@ -17,7 +17,7 @@ import (
 	"conclave/repl/lang"
 )
 
-// Settings holds the values that SET changes and SHOW lists. They survive CLUSTER and RESET.
+// Settings holds the values that SET changes and SHOW lists. The user's survive CLUSTER and RESET.
 type Settings struct {
 	Isolation lang.Isolation
 	Mode      lang.Mode

@@ -13,6 +13,9 @@ type Place struct {
 	// Dir is the base of relative paths. It defaults to the directory of File, or to the working
 	// directory for "-" and "-e1".
 	Dir string
+	// IsLesson means that the statement belongs to a lesson, or to the set-up of an exercise. Its
+	// settings and invariants end at the next RESET or CLUSTER that does not.
+	IsLesson bool
 }
 
 // IsInFile reports whether the statement comes from a file, and not from standard input or -e.
