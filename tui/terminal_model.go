@@ -3,7 +3,6 @@ package tui
 import (
 	tea "charm.land/bubbletea/v2"
 
-	"conclave/repl/course/webpage"
 	"conclave/tui/internal/screen"
 	"conclave/util/text/ascii"
 )
@@ -51,9 +50,6 @@ func (m *terminalModel) View() tea.View {
 	if m.state.IsASCII {
 		view.Content = ascii.Replace(view.Content)
 	}
-	// The terminal of a web page measures glyphs as Bubble Tea does.
-	if webpage.Current == nil {
-		view.Content = protectRows(view.Content, m.width, m.state.IsASCII)
-	}
+	view.Content = protectRows(view.Content, m.width, m.state.IsASCII)
 	return view
 }

@@ -111,13 +111,13 @@ var usualSequences = map[string]string{
 	"alt+d": "\x1bd", keyEnter: "\r",
 }
 
-// teaSequence matches the sequences that Bubble Tea reads as one message: a control sequence of
-// ECMA-48, and the two other forms of the first function keys.
-var teaSequence = lazy.Regexp(`^\x1b(\[[0-?]*[ -/]*[@-~]|\[\[[A-E]|O[P-S])$`)
+// keySequence matches the sequences that may be keys: a control sequence of ECMA-48, and the two
+// other forms of the first function keys.
+var keySequence = lazy.Regexp(`^\x1b(\[[0-?]*[ -/]*[@-~]|\[\[[A-E]|O[P-S])$`)
 
 // usualSequence replaces an escape sequence by the usual one for its key, so that a full-screen
 // program understands every sequence that the prompt does. It returns nil for a focus report, and
-// for a sequence whose bytes Bubble Tea would take for letters.
+// for a sequence that is neither a key nor a mouse action.
 func usualSequence(sequence []byte) []byte {
 	if isEscapeOrAltKey := utf8.RuneCount(sequence) <= 2; isEscapeOrAltKey {
 		return sequence
@@ -127,7 +127,7 @@ func usualSequence(sequence []byte) []byte {
 	}
 	isFocusReport := hasPrefix(sequence, "\x1b[I", "\x1b[O")
 	isX10Mouse := hasPrefix(sequence, x10MousePrefix) && len(sequence) == x10MouseLength
-	if isX10Mouse || (teaSequence().Match(sequence) && !isFocusReport) {
+	if isX10Mouse || (keySequence().Match(sequence) && !isFocusReport) {
 		return sequence
 	}
 	return nil
