@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"runtime"
+	"strings"
 	"sync"
 
 	tea "charm.land/bubbletea/v2"
@@ -96,7 +97,7 @@ func Run(w *World) (*session.Failure, error) {
 		tea.WithInput(w.In), tea.WithOutput(verbatimOutput{w.Out}), tea.WithWindowSize(terminal.Size(w.Out)),
 		// The frames have the terminal's colour depth already, which this profile leaves as it is.
 		tea.WithColorProfile(colorprofile.TrueColor),
-		tea.WithFPS(maxFrameRate),
+		tea.WithFPS(maxFrameRate), tea.WithEnvironment(rendererEnvironment()),
 		// The caller handles signals, through w.Running and w.Quit.
 		tea.WithoutSignalHandler())
 	w.program = &program{Program: p}
@@ -148,6 +149,16 @@ func Run(w *World) (*session.Failure, error) {
 // maxFrameRate is Bubble Tea's highest. A key's result often follows another frame, and so waits for up to
 // one period. The renderer does not tick while nothing changes.
 const maxFrameRate = 120
+
+// rendererEnvironment returns the variables from which Bubble Tea learns what the terminal can do. On a terminal
+// that it knows, it draws the spaces of a coloured band by erasing cells. GNU screen erases without the colour, so
+// it must stay unknown.
+func rendererEnvironment() []string {
+	if strings.HasPrefix(os.Getenv("TERM"), "screen") {
+		return []string{"TERM=unknown"}
+	}
+	return os.Environ()
+}
 
 // newProgramModel returns the model for w, and the tea.Model that runs it.
 func newProgramModel(w *World) (*model, tea.Model) {
