@@ -142,6 +142,7 @@ func TestTasksRunUnderTheRubricsDeclarations(t *testing.T) {
 		{"unreported violation", transferOnN3, "INVARIANT mine SUM KEYS bob = 10; KILL n3 AT decision.logged; alice: COMMIT",
 			"RECOVER ALL => OK; CHECK => CHECK PASS"},
 		{"both invariants", money, own, "MSET a 2 z 0 => OK; PUT z 1 => ERROR"},
+		{"reset", "", "INVARIANT mine SUM = 0", "RESET; PUT a 2 => OK"},
 		{"expected error", "PUT a 1", own, "PUT a 2 => ERROR INVARIANT"},
 		{"named statement", "PUT a 1", own, "EVENT statement=INVARIANT\nPUT a 2 => ERROR"},
 		{"vote", "", "VOTE n1 NO", "PUT a 1 => OK"},
@@ -154,6 +155,24 @@ func TestTasksRunUnderTheRubricsDeclarations(t *testing.T) {
 	dir := t.TempDir()
 	file := writeFile(t, filepath.Join(dir, "task.kv"), "PUT a 2 => ERROR INVARIANT")
 	wantScore(t, parse(t, "PUT a 1\n"+taskHeader+"SOURCE "+lang.Quote(file)), own, 1)
+}
+
+func TestSubmissionCannotReplaceInvariant(t *testing.T) {
+	const setup = "MSET a 1 z 1; INVARIANT money SUM = 2\n"
+	r := parse(t, setup+taskHeader+"GET a => 5; CHECK => CHECK PASS")
+	for answer, want := range map[string]float64{
+		"PUT a 5\nINVARIANT money SUM = 6":                      0,
+		"PUT a 5\nAFTER 1s INVARIANT money SUM = 6\nADVANCE 2s": 0,
+		"MSET a 5 z -3\nINVARIANT money SUM = 6":                1,
+		setup + "MSET a 5 z -3":                                 1,
+	} {
+		wantScore(t, r, answer, want)
+	}
+	sess, _ := r.Open(session.Config{})
+	if err := typeAtPrompt(t, sess, "AFTER 1s INVARIANT money SUM = 2").Error; err == nil ||
+		!strings.Contains(err.Message, "cannot replace it") {
+		t.Errorf("at the prompt: %v", err)
+	}
 }
 
 func TestCopyOfTheSetupCostsNothing(t *testing.T) {

@@ -249,7 +249,7 @@ func (s *Sessions) perform(call *callState, st lang.Stmt) *Error {
 		return err
 	}
 	if s.script.sandboxed {
-		if err := checkSandbox(st); err != nil {
+		if err := checkSandbox(st, s.script.setupInvariants); err != nil {
 			return err
 		}
 	}

@@ -21,12 +21,14 @@ type practice struct {
 	base     *journal.Base // tells the journal from one that has replaced it
 	start    int           // the entry of the EXERCISE statement, or -1 if BACK cannot undo that
 	previous *practice
+
+	invariants []lang.Invariant // those that the set-up has declared
 }
 
 // markPractice declares that the statements from now on solve e or, if e is nil, no exercise.
 func (s *Sessions) markPractice(e *exercise.Exercise, start int) {
 	n := s.journal.Len()
-	s.config.practice = &practice{e, n, s.journal.ID(n - 1), s.journal.Base, start, s.config.practice}
+	s.config.practice = &practice{e, n, s.journal.ID(n - 1), s.journal.Base, start, s.config.practice, s.invariants}
 }
 
 // practiceAt returns the exercise to which a journal entry belongs, or nil. -1 means the present.
@@ -90,14 +92,15 @@ func (c Config) findExercise(name string) *exercise.Exercise {
 // checkPractice returns an error for a statement that the submission to an exercise cannot contain.
 // entry is the statement's index in the journal, or -1.
 func (s *Sessions) checkPractice(st lang.Stmt, entry int) *Error {
-	if s.practiceAt(entry) == nil {
+	p := s.practiceAt(entry)
+	if p == nil {
 		return nil
 	}
 	switch st.(type) {
 	case lang.Back, lang.Exercise, lang.ExerciseOff: // SAVE leaves out what these undo
 		return nil
 	}
-	if err := checkSandbox(st); err != nil {
+	if err := checkSandbox(st, p.invariants); err != nil {
 		return err.Advise("BACK undoes a statement, and EXERCISE OFF leaves the exercise.")
 	}
 	return nil

@@ -2,7 +2,6 @@ package session
 
 import (
 	"fmt"
-	"slices"
 
 	"conclave/engine"
 	"conclave/engine/errcode"
@@ -22,7 +21,7 @@ type SandboxOptions struct {
 // a student's homework. It works only on the simulated cluster.
 //
 // During run, errors are not failures, and QUIT lasts only until run returns. Statements that would
-// discard the cluster or its history, or change its rules, are refused, even in a sourced file or
+// discard the cluster or its history, or change its rules or invariants, are refused, even in a sourced file or
 // scheduled by AFTER. Access to files is up to Config.ReadFile and Config.WriteFile.
 //
 // Afterwards, timers and armed faults are cleared, open transactions are rolled back, the settings,
@@ -36,14 +35,14 @@ func (t Tooling) Sandbox(options SandboxOptions, run func()) (late []Result) {
 	for _, c := range s.clients.all {
 		parameters[c.Name] = c.conn.Parameters()
 	}
-	s.script.setupInvariants = s.invariantNames()
+	s.script.setupInvariants = s.invariants
 	s.script.sandboxed = true
 	run()
 	s.script.sandboxed = false
 	s.quit = false
 	s.play = playState{}
 	if !options.KeepsInvariants {
-		s.removeInvariantsExcept(s.script.setupInvariants)
+		s.restoreInvariants(s.script.setupInvariants)
 	}
 
 	execute := func(stmts ...lang.Stmt) {
@@ -83,23 +82,14 @@ func (t Tooling) Sandbox(options SandboxOptions, run func()) (late []Result) {
 	return late
 }
 
-func (s *Sessions) invariantNames() (names []string) {
-	for _, v := range s.cluster.Tooling().Invariants() {
-		names = append(names, v.Name)
-	}
-	return names
-}
-
-func (s *Sessions) removeInvariantsExcept(kept []string) {
-	for _, name := range s.invariantNames() {
-		if !slices.Contains(kept, name) {
-			s.cluster.Tooling().RemoveInvariant(name)
+// restoreInvariants removes the invariants that the sandbox has added to those of the set-up.
+func (s *Sessions) restoreInvariants(setup []lang.Invariant) {
+	for _, st := range s.invariants {
+		if indexOfInvariant(setup, st.Name) < 0 {
+			s.cluster.Tooling().RemoveInvariant(st.Name)
 		}
 	}
-	// A later RESET must not set them again.
-	s.invariants = slices.DeleteFunc(slices.Clone(s.invariants), func(st lang.Invariant) bool {
-		return !slices.Contains(kept, st.Name)
-	})
+	s.invariants = setup
 }
 
 // cancelWaiting cancels the blocked statements, and then rolls back the transactions of the clients
@@ -125,10 +115,11 @@ func (cs *clientSet) unusedName(name string) string {
 }
 
 // IsRefusedInSandbox reports whether Tooling.Sandbox refuses a statement. It is no part of the supported API.
-func IsRefusedInSandbox(st lang.Stmt) bool { return checkSandbox(st) != nil }
+func IsRefusedInSandbox(st lang.Stmt) bool { return checkSandbox(st, nil) != nil }
 
-// checkSandbox returns an error for a statement that Sandbox refuses.
-func checkSandbox(st lang.Stmt) *Error {
+// checkSandbox returns an error for a statement that Sandbox refuses. setupInvariants are the
+// invariants of the set-up.
+func checkSandbox(st lang.Stmt, setupInvariants []lang.Invariant) *Error {
 	what := lang.Keyword(st)
 	switch st := st.(type) {
 	case lang.Reset, lang.Cluster, lang.Back, lang.Lesson, lang.Exercise, lang.ExerciseOff:
@@ -140,8 +131,14 @@ func checkSandbox(st lang.Stmt) *Error {
 		if st.Name != "history" {
 			return nil
 		}
+	case lang.Invariant:
+		if indexOfInvariant(setupInvariants, st.Name) < 0 {
+			return nil
+		}
+		return errs.New(errcode.Limit, "the set-up has declared the invariant %s, and a submission cannot replace it.",
+			lang.Quote(st.Name)).Advise("Choose another name.")
 	case lang.After:
-		return checkSandbox(st.Then)
+		return checkSandbox(st.Then, setupInvariants)
 	default:
 		return nil
 	}

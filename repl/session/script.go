@@ -50,8 +50,8 @@ type Failure struct {
 // script tracks the failures of the running script. An error is first open: an EXPECT may still
 // match it. It is confirmed as a failure when its session runs another statement, or ends.
 type script struct {
-	// setupInvariants names the invariants that were in force when Sandbox began.
-	setupInvariants []string
+	// setupInvariants were in force when Sandbox began.
+	setupInvariants []lang.Invariant
 
 	depth          int // nesting depth of SOURCE
 	failures       []Failure
