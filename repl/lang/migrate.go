@@ -29,7 +29,7 @@ var formatSteps = [...]func(line string) string{
 	1: markRefusedSetting,
 	2: markLegacyImport,
 	3: markFormat3Import,
-	4: markFormat4Reset,
+	4: func(line string) string { return markFormat4Table(markFormat4Reset(line)) },
 }
 
 // saveFormat is the format that SAVE writes.
@@ -428,6 +428,14 @@ var savedReset = lazy.Regexp(`^((?:\S+: )?RESET)(\s*(?:=>.*)?)$`)
 
 // markFormat4Reset adds FORMAT4 to a RESET, which dropped every invariant up to format 4.
 func markFormat4Reset(line string) string { return savedReset().ReplaceAllString(line, "$1 FORMAT4$2") }
+
+var savedColumnTable = lazy.Regexp(`^((?:\S+: |AFTER \S+ )*CREATE .* LAYOUT COLUMNS)(\s*(?:;|=> .*)?)$`)
+
+// markFormat4Table adds FORMAT4 to a CREATE TABLE with LAYOUT COLUMNS. Up to format 4, a write of one column could
+// create a row without the columns of its primary key.
+func markFormat4Table(line string) string {
+	return savedColumnTable().ReplaceAllString(line, "$1 FORMAT4$2")
+}
 
 // savedWhen matches a WHEN up to its prefix, the name of the service within that, and the next keyword.
 var savedWhen = lazy.Regexp(`^((?:\S+: |AFTER \S+ )*WHEN (\S+) PREFIX (?:"(?:\\.|[^"\\])*"|\S+)) (RESUME|DO) `)

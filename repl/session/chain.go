@@ -116,7 +116,7 @@ func (ch *chain) fill(r *Result) {
 // written SQL tables, the catalog (the cache of schemas) must approve the commit and learn its
 // outcome, so the ticket is a chain.
 func (s *Sessions) submitCommit(c *client, op engine.Op) Ticket {
-	if !c.conn.Txn.HasWritten() {
+	if !s.catalog.MustApprove(&c.conn.Txn) {
 		s.trackOp(c.Txn, &c.conn.Txn, op.Kind, op.Key)
 		return c.Txn.Submit(op)
 	}
@@ -189,6 +189,9 @@ func (ch *chain) Submit(op engine.Op) {
 	}
 	if run != nil && ch.sessions.external != nil {
 		ch.sessions.external.Narrow(ch.txn, run.TakeMerged())
+	}
+	if _, isBatch := ch.program.(*batch); isBatch && ch.sqlTxn.Own {
+		ch.sqlTxn.WroteKey(&op)
 	}
 	ch.sessions.trackOp(ch.txn, ch.sqlTxn, op.Kind, op.Key)
 	ch.ticket = ch.txn.Submit(op)

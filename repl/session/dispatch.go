@@ -17,11 +17,6 @@ func (s *Sessions) dispatch(call *callState, st lang.Stmt) *Error {
 		}
 		return s.runData(call, op)
 	}
-	if s.catalog.MayHaveTables() {
-		if err := s.recheckKeyWrites(call.client, st); err != nil {
-			return err
-		}
-	}
 	return handlers[lang.RowOf(st)](s, call, st)
 }
 

@@ -2,12 +2,12 @@ package session
 
 import (
 	"conclave/engine"
-	"conclave/engine/errcode"
+	"conclave/engine/operation"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/keyguard"
 	"conclave/sql/builtin"
-	"conclave/sql/sqlerr"
+	"conclave/sql/catalog"
 )
 
 // keyGuard returns the guard of a statement of session c.
@@ -28,34 +28,38 @@ func (s *Sessions) keyGuardWith(env *builtin.Env, txn Txn) keyguard.Guard {
 // admitKeyOps refuses the operations of a key-value statement if one of them could damage a table. Otherwise it
 // tells the catalog of them, and they must be submitted as it has left them, and be followed by rowCheck.
 func (s *Sessions) admitKeyOps(c *client, ops []engine.Op, rowCheck *keyguard.RowCheck) *Error {
-	if s.catalog.MayHaveTables() {
+	mayHaveTables := s.catalog.MayHaveTables()
+	if mayHaveTables {
 		if err := s.keyGuard(c).Admit(ops, rowCheck); err != nil {
 			return errs.From(err)
 		}
 	}
 	for i := range ops {
-		s.catalog.Sees(&c.conn.Txn, &ops[i])
+		op := &ops[i]
+		s.catalog.Sees(&c.conn.Txn, op)
+		// A write that changes nothing must not be blamed for the row that an INSERT has created.
+		if c.Txn != nil && !(mayHaveTables && s.catalog.MayOwn(op.Key) && s.keyGuard(c).Repeats(op)) {
+			c.conn.Txn.WroteKey(op)
+		}
 	}
 	return nil
 }
 
-// recheckKeyWrites fails a COMMIT or PREPARE, and rolls its transaction back, if one of its keys has become part
-// of a table since it was written. It returns nil for any other statement.
-func (s *Sessions) recheckKeyWrites(c *client, st lang.Stmt) *Error {
-	_, isCommit := st.(lang.Commit)
-	_, isPrepare := st.(lang.Prepare)
-	if (!isCommit && !isPrepare) || c.Txn == nil || c.conn.HasFailed() {
-		return nil
+// CheckCommit implements catalog.KeyChecker.
+func (h *host) CheckCommit(t *catalog.Txn, committing []*catalog.Txn) error {
+	s := h.sessions()
+	if c := s.clients.find(s.Owner(t.ID)); c != nil {
+		return s.keyGuardWith(&c.conn.Env, nil).CheckCommit(t, committing)
 	}
-	refusal, isRefused := s.keyGuard(c).Recheck().(*sqlerr.Error)
-	if !isRefused {
-		return nil
+	return h.KeyGuard(nil).CheckCommit(t, committing)
+}
+
+// submitAuto starts an operation in a transaction of its own. The catalog must approve the commit of a write.
+func (s *Sessions) submitAuto(o engine.TxnOptions, op engine.Op) Ticket {
+	if s.cluster == nil || !operation.Of(op.Kind).Writes() {
+		return s.store.SubmitAuto(o, op)
 	}
-	id := c.TxnID()
-	s.rollBackQuietly(c)
-	c.clearTxn()
-	return errs.New(errcode.Conflict, "%s is rolled back, because a schema has changed since its write: %s",
-		id, refusal.What).Advise("%s", refusal.Fix)
+	return clusterTicket{s.cluster.Tooling().SubmitApproved(o, op, s.catalog)}
 }
 
 // admitStep refuses a DO whose writes or compensation could damage a table. Its saga stays open.

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"conclave/engine"
 	"conclave/engine/enginetest"
 	"conclave/repl/lang"
 	"conclave/repl/load"
@@ -15,7 +16,7 @@ import (
 	"conclave/util/testutil/testsize"
 )
 
-var ruleMarkers = []string{"+", "-", "=", ">", "<file>", "<interrupt>", "<during>", "<control>", "<end>"}
+var ruleMarkers = []string{"+", "-", "=", ">", "<file>", "<interrupt>", "<during>", "<control>", "<end>", "<store>"}
 
 // TestRules runs the rules in testdata/rules, in the format of package rulefile. Each script is typed
 // at the prompt of a new cluster:
@@ -30,6 +31,7 @@ var ruleMarkers = []string{"+", "-", "=", ">", "<file>", "<interrupt>", "<during
 //	<during> text   enters statements 10 ms after the start of each later LOAD
 //	<control> text  runs AUTO, STEP or RUN for a user interface
 //	<end>           ends the run, with the notes on unfinished work as its output
+//	<store> key value  writes a key past the sessions and their checks, as an earlier release may have
 //
 // A label such as L7 or P2.4 is a rule of docs/internals/protocol.md.
 func TestRules(t *testing.T) {
@@ -43,7 +45,8 @@ func TestRules(t *testing.T) {
 		isOfEngine := slices.Contains([]string{"locks.txt", "cluster.txt", "faults.txt", "admin.txt"}, name)
 		isSampled := (rule.Row == 0 && !isOfEngine) || name == "replay.txt"
 		// SAVE only approximates an interrupted statement.
-		canReplay := !t.Failed() && !s.Quit() && name != "interrupt.txt"
+		canReplay := !t.Failed() && !s.Quit() && name != "interrupt.txt" &&
+			!slices.ContainsFunc(rule.Lines, func(line rulefile.Line) bool { return line.Marker == "<store>" })
 		if canReplay && (isSampled || testsize.IsFull()) {
 			checkReplays(t, s, disk)
 		}
@@ -88,6 +91,10 @@ func checkLines(t *testing.T, s *Sessions, disk files, lines []rulefile.Line) {
 		case "<control>":
 			statements = line.String()
 			output = outputOf(control(t, s, text))
+		case "<store>":
+			key, value, _ := strings.Cut(text, " ")
+			s.catalog.Sees(nil, &engine.Op{Kind: engine.OpPut, Key: key})
+			s.cluster.Settle(s.cluster.SubmitAuto(engine.TxnOptions{}, engine.Op{Kind: engine.OpPut, Key: key, Value: value}))
 		case "<end>":
 			statements = line.String()
 			output = strings.Join(s.End().Notes, "\n")

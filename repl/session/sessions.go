@@ -176,6 +176,7 @@ func (s *Sessions) stateReplaced() {
 	store := s.store
 	s.interrupt.store.Store(&store)
 	s.admin.Host, s.jobs.Host = (*host)(s), (*host)(s)
+	s.catalog.KeyChecker = (*host)(s)
 	for ticket := range s.waiting {
 		if ch, ok := ticket.(*chain); ok {
 			ch.sessions = s

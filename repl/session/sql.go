@@ -323,7 +323,7 @@ func (c catalogStore) IsAbandoned(txn uint64) bool {
 
 // IsDown reports whether the node that has a key is down, so that Newest cannot read the key.
 func (c catalogStore) IsDown(key string) bool {
-	if store, isSimulated := c.Store.(clusterStore); isSimulated {
+	if store, isSimulated := c.Store.(clusterStore); isSimulated && len(c.LiveNodes()) < len(c.NodeNames()) {
 		for _, r := range store.cluster.RangeViews() {
 			if r.To == "" || key < r.To {
 				return !slices.Contains(c.LiveNodes(), r.Node)

@@ -18,6 +18,7 @@ import (
 	"conclave/repl/session/internal/keyguard"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
+	"conclave/sql/catalog"
 	sqlexec "conclave/sql/exec"
 	"conclave/util/text/phrase"
 )
@@ -158,7 +159,9 @@ func (s *Sessions) runData(call *callState, op engine.Op) *Error {
 		return err
 	}
 	op = admitted[0]
-	if !rowCheck.IsEmpty() {
+	// An external store commits an autocommit write without asking the catalog.
+	isExternalWrite := s.cluster == nil && call.client.Txn == nil && operation.Of(op.Kind).Writes()
+	if !rowCheck.IsEmpty() || (isExternalWrite && s.catalog.MayOwn(op.Key)) {
 		b := &batch{ops: []engine.Op{op}, rowCheck: rowCheck}
 		b.makeAtomic(call.client, "statement")
 		return b.run(s, call, call.client.txnOptions(s))
@@ -187,7 +190,7 @@ func (s *Sessions) runData(call *callState, op engine.Op) *Error {
 	}
 	call.Note(note)
 	o.Node = node
-	return s.submit(call, s.store.SubmitAuto(o, op))
+	return s.submit(call, s.submitAuto(o, op))
 }
 
 // handleCommit commits the open transaction. A failed transaction is ended too, with an error.
@@ -299,6 +302,9 @@ func (s *Sessions) takeResult(c *client, r *Result, ticket Ticket) (done bool, e
 		r.Time = time.Duration(s.store.Now()) // rejected before a transaction began
 	}
 	s.trackOutcome(c, outcome)
+	if _, isSingle := ticket.(clusterTicket); isSingle && auto && begun && s.catalog.MayHaveTables() {
+		s.catalog.EndApproved(c.LastTxn, catalog.OutcomeOf(outcome.Err, &outcome.Commit, false))
+	}
 	if err == nil || errs.BrokeInvariant(outcome.Err) {
 		s.applyResult(c, r, &outcome.Result, auto, nil)
 		if chain, is := ticket.(*chain); is && chain.program != nil && chain.endOp == nil {

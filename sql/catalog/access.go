@@ -43,13 +43,17 @@ func (c *Catalog) Renew(t *Txn) {
 
 // WroteRows records that t wrote rows of a table, after reading its schema at clock since.
 func (c *Catalog) WroteRows(t *Txn, table *schema.Table, since uint64) {
+	c.add(t, rowAccess(t, table, since))
+}
+
+func rowAccess(t *Txn, table *schema.Table, since uint64) access {
 	a := access{kind: rowWrite, name: table.Name, table: table, since: since}
 	a.change = change{effects: WritesRows, isLocked: t.LockOf(table.Name) != 0}
 	a.conflicting = conflictingWith(WritesRows)
 	if a.isLocked {
 		a.ordered = allConflicting
 	}
-	c.add(t, a)
+	return a
 }
 
 // WroteSchema records that t wrote a descriptor. table is nil after DROP TABLE.
@@ -83,15 +87,6 @@ func (t *Txn) HasAddedLabel(enum, label string) bool {
 // HasAddedLabels reports whether AddedLabel has recorded any label.
 func (t *Txn) HasAddedLabels() bool {
 	return slices.ContainsFunc(t.accesses, func(a access) bool { return a.kind == labelAdded })
-}
-
-// Damaged returns the last schema of a table whose descriptor was overwritten or deleted by a
-// key-value statement, or nil. DROP TABLE still removes the rows of such a table.
-func (c *Catalog) Damaged(name string) *schema.Table {
-	if cached := c.tables[name]; cached != nil && cached.damaged {
-		return cached.table
-	}
-	return nil
 }
 
 // Knows reports whether a table has, or once had, the name.

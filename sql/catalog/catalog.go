@@ -14,6 +14,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/operation"
+	"conclave/engine/view"
 	"conclave/sql/internal/lazymap"
 	"conclave/sql/schema"
 	"conclave/sql/sqlerr"
@@ -31,6 +32,12 @@ type Catalog struct {
 	Store    Store
 	Shared   bool // other processes use the store too, so statements bypass the cache
 	Lockless bool // the store has no locks, as etcd has none
+
+	// AllowsKeylessRows is set once a saved run of format 4 or earlier has created a table with LAYOUT COLUMNS. Such
+	// a run may write rows without the columns of their primary keys.
+	AllowsKeylessRows bool
+	// KeyChecker judges the commits that key-value statements concern. It may be nil.
+	KeyChecker KeyChecker
 
 	Random uint64 // the state of the generator behind random()
 
@@ -50,6 +57,7 @@ type Catalog struct {
 
 	mayHaveInvalidRows bool            // see HasOnlyValidRows
 	plainKeys          map[string]bool // see NotePlainKey
+	hasKeyWriters      bool            // WroteRowKey has been called
 
 	replaced     []replacement
 	replacements uint64 // see Replacements
@@ -103,8 +111,6 @@ type cacheEntry struct {
 	parsed *schema.Table
 	// drafts has the schemas that transactions have written, of which some may have ended since.
 	drafts []draft
-	// damaged is set once a key-value statement has overwritten or deleted the descriptor.
-	damaged bool
 	// schemaChangedAt is the clock at the last commit of the schema.
 	schemaChangedAt uint64
 	// changes has each distinct change of the table that has been committed.
@@ -135,6 +141,7 @@ type Txn struct {
 	removed               map[string]bool // see Removed
 	watchers              map[string]RowWatcher
 	accesses              []access
+	keyWrites             []KeyWrite
 	deferrals             deferrals
 	counters              []Counter       // one for each access of the kind counterReset
 	lockedCounters        map[string]bool // see AdvancesCounter
@@ -154,6 +161,8 @@ type access struct {
 	conflicting, ordered Effects
 	// keepsLocks is set in a savepoint whose ROLLBACK TO releases no lock.
 	keepsLocks bool
+	// isByKey is set in the rowWrite of a key-value statement.
+	isByKey bool
 
 	name       string
 	table      *schema.Table // the schema under which the rows were written, or the new schema
@@ -184,6 +193,7 @@ const (
 	indexNamed
 	counterLeft // see LeftCounter
 	keyReplaced // see ReplacedKey
+	prefixTaken // see FoundPrefixTaken
 )
 
 // Begin records the start of a transaction.
@@ -194,6 +204,7 @@ func (c *Catalog) Begin(t *Txn) {
 		nil, nil
 	t.lockedParents, t.removed, t.counters, t.hasRolledBackCounters = nil, nil, nil, false
 	t.watchers = nil
+	t.keyWrites = t.keyWrites[:0]
 	t.lockedCounters = nil
 	t.CommitTS = 0
 	t.snapshotTS = 0
@@ -240,7 +251,6 @@ func (c *Catalog) Sees(t *Txn, op *engine.Op) {
 		// A schema is not an integer, so INCR fails and leaves it intact.
 		if cached := c.tables[op.Key]; cached != nil && op.Kind != engine.OpIncr {
 			cached.stale = true
-			cached.damaged = cached.table != nil
 		}
 	}
 	switch op.Kind {
@@ -315,7 +325,7 @@ func (c *Catalog) add(t *Txn, a access) {
 // covers reports whether a has all the effects of a later access of the same kind to the same table.
 func (a *access) covers(later *access) bool {
 	hasEffects := later.effects == a.effects && later.conflicting == a.conflicting
-	return hasEffects && sameSchema(a.table, later.table)
+	return hasEffects && later.isByKey == a.isByKey && sameSchema(a.table, later.table)
 }
 
 // entry returns the cache entry for a name, creating it if necessary.
@@ -335,7 +345,7 @@ func sameSchema(a, b *schema.Table) bool {
 // Commit must be called before a transaction commits or prepares. If it returns an error, the
 // transaction must roll back; otherwise End must be called with the outcome.
 func (c *Catalog) Commit(t *Txn) error {
-	if !t.HasWritten() {
+	if !c.MustApprove(t) {
 		return nil
 	}
 	if t.Pending() != nil {
@@ -350,6 +360,9 @@ func (c *Catalog) Commit(t *Txn) error {
 	if err != nil {
 		return err
 	}
+	if !t.HasWritten() { // its keys belong to no table
+		return nil
+	}
 	c.pending = append(c.pending, t)
 	c.addReplacement(t)
 	// Others may have reserved row numbers since t reset their counter.
@@ -361,20 +374,40 @@ func (c *Catalog) Commit(t *Txn) error {
 
 // checkCommit fails if t must not commit, whatever becomes of the pending transactions.
 func (c *Catalog) checkCommit(t *Txn) error {
-	for i := range t.accesses {
-		a := &t.accesses[i]
-		err := c.checkAccess(a)
-		if a.kind == counterLeft {
-			err = c.checkLeftCounter(a)
-		}
-		if err != nil {
-			return err
-		}
+	numEarlier := len(t.accesses)
+	if err := c.checkAccesses(t, 0); err != nil {
+		return err
+	}
+	if err := c.checkKeyWrites(t); err != nil {
+		return err
+	}
+	// checkKeyWrites adds the accesses of the rows that it has approved.
+	if err := c.checkAccesses(t, numEarlier); err != nil {
+		return err
 	}
 	if err := c.checkReplacedKeys(t); err != nil {
 		return err
 	}
 	return c.checkDependencies(t)
+}
+
+// checkAccesses fails if one of the accesses of t, from the given index on, has a conflict.
+func (c *Catalog) checkAccesses(t *Txn, from int) error {
+	for i := from; i < len(t.accesses); i++ {
+		a := &t.accesses[i]
+		err := c.checkAccess(a)
+		switch a.kind {
+		case counterLeft:
+			err = c.checkLeftCounter(a)
+		case prefixTaken:
+			err = view.Errorf(engine.ErrConflict, "another transaction wrote a key that starts with %s while this one "+
+				"was giving that prefix to a table or an index.", a.name)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // committing returns the latest matching access of a transaction whose COMMIT is in progress, or
@@ -401,8 +434,9 @@ func (c *Catalog) committer(kind accessKind, name string) *Txn {
 func (c *Catalog) End(t *Txn, outcome Outcome) {
 	i := slices.Index(c.pending, t)
 	t.outcomeUnknown = outcome == Undecided
-	if t.outcomeUnknown { // the session reuses the list; see Ended
+	if t.outcomeUnknown && i >= 0 { // the session reuses the list; see Ended
 		t.accesses = slices.Clone(t.accesses)
+		t.keyWrites = slices.Clone(t.keyWrites)
 	}
 	if i < 0 || t.outcomeUnknown {
 		return

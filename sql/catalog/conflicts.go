@@ -36,6 +36,10 @@ const (
 	ChangesKey   // an UPDATE of the primary key
 	RewritesRows // ChangesTable stores each row anew, or removes it
 	RemovesRows  // ChangesTable removes each row
+
+	// DeletesRowByKey is the deletion of a row's key columns by a key-value statement. Unlike DELETE, that does not
+	// write the row's NULL columns, so the store lets a concurrent UPDATE set one of them.
+	DeletesRowByKey
 )
 
 // allConflicting has the effects of the rule.

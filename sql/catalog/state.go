@@ -22,7 +22,7 @@ func (c *Catalog) State(t *Txn) string {
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.tables)) {
 		e := c.tables[name]
-		fmt.Fprintln(&b, name, e.table != nil, e.stale, e.damaged, e.renamedTo)
+		fmt.Fprintln(&b, name, e.table != nil, e.stale, e.renamedTo)
 		fmt.Fprintln(&b, e.schemaChangedAt > t.beganAt, c.recentChanges(name, t.beganAt))
 	}
 	for _, l := range c.exclusive {

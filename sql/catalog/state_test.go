@@ -21,7 +21,6 @@ func TestStateCoversEveryField(t *testing.T) {
 		"replaced":              func() { c.replaced = []replacement{{keys: []string{"k"}}} },
 		"renamedTo":             func() { c.NoteRename("t", "u") },
 		"stale":                 func() { c.entry("t").stale = false },
-		"damaged":               func() { c.entry("t").damaged = true },
 		"changes":               func() { c.entry("t").noteCommit(committedChange{at: 1}) },
 		"schemaChangedAt":       func() { c.entry("t").schemaChangedAt++ },
 		"lockedCounters":        func() { txn.lockedCounters = set },
@@ -44,13 +43,13 @@ func TestStateCoversEveryField(t *testing.T) {
 		// The cluster's state has the descriptor, and the client's results have the outcome.
 		"table": nil, "outcomeUnknown": nil, "hasNotedEffects": nil,
 		// These follow from the statements that have run, and from their reads and commits in the history.
-		"watchers": nil, "drafts": nil,
+		"watchers": nil, "drafts": nil, "keyWrites": nil, "AllowsKeylessRows": nil,
 		// These only save work.
-		"parsed": nil, "plainKeys": nil, "mayHaveInvalidRows": nil,
+		"parsed": nil, "plainKeys": nil, "mayHaveInvalidRows": nil, "hasKeyWriters": nil,
 		// The model checker needs the timestamp oracle, with which these are not used.
 		"timestamps": nil, "CommitTS": nil, "snapshotTS": nil,
-		// This only gives access to the cluster's state.
-		"childChecker": nil,
+		// These only give access to the cluster's state.
+		"childChecker": nil, "KeyChecker": nil,
 	}
 	for _, v := range []any{Catalog{}, cacheEntry{}, Txn{}} {
 		for _, field := range reflect.VisibleFields(reflect.TypeOf(v)) {

@@ -47,6 +47,29 @@ func (d *definer) recordEffects(e *edit) {
 	}
 }
 
+// recordTakenPrefixes reports a key under the prefix of a new table or index that the edit's probes have missed,
+// because its writer has committed after the snapshot, or is committing. Later writers respect the new schema.
+func (d *definer) recordTakenPrefixes(e *edit) {
+	// Another change of the same schema has a conflict of its own.
+	if d.Simulated == nil || e.after == nil || d.Catalog.HasNewSchema(e.name, d.since) {
+		return
+	}
+	cluster := d.Simulated.Tooling()
+	for _, probe := range e.probes() {
+		values, _ := cluster.Preview(probe.Key, probe.To, cluster.Committing(probe.Key, probe.To))
+		if len(values) == 0 {
+			continue
+		}
+		own := d.writtenKeys(schema.Span{From: probe.Key, To: probe.To})
+		for key := range values {
+			if !hasKey(own, key) {
+				d.Txn.FoundPrefixTaken(probe.Key)
+				return
+			}
+		}
+	}
+}
+
 // effects returns 0 if the edit creates its object, or leaves it alone.
 func (e *edit) effects() catalog.Effects {
 	switch {

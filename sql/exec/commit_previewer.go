@@ -40,8 +40,8 @@ type clusterPreviewer struct{ cluster *engine.Cluster }
 
 // Preview implements catalog.Previewer. It fails if a crash hides the data.
 func (p clusterPreviewer) Preview(from, to string, txns []uint64) (map[string]string, error) {
-	values, isKnown := p.cluster.Tooling().Preview(from, to, txns)
-	if !isKnown {
+	values, err := p.cluster.Tooling().Preview(from, to, txns)
+	if err != nil {
 		return nil, engine.ErrUnavailable
 	}
 	return values, nil
@@ -49,7 +49,7 @@ func (p clusterPreviewer) Preview(from, to string, txns []uint64) (map[string]st
 
 // WrittenKeys implements catalog.Previewer.
 func (p clusterPreviewer) WrittenKeys(from, to string, txn uint64) []string {
-	return p.cluster.Tooling().WrittenKeys(txn, from, to)
+	return p.cluster.Tooling().WrittenKeys(from, to, txn)
 }
 
 // SnapshotTS implements catalog.Timestamps.

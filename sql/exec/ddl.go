@@ -49,7 +49,6 @@ type edit struct {
 	before, after *schema.Table
 	text          string // the CREATE TABLE as it was typed
 	truncates     bool
-	isDamaged     bool                  // a key-value statement overwrote or deleted the descriptor
 	rewrites      bool                  // every row is stored anew
 	validates     bool                  // every row must be checked against new constraints
 	added         []string              // the new columns
@@ -297,7 +296,9 @@ func (d *definer) createTable(typed *parse.Statement) {
 	case old != nil || d.isKeyTaken:
 		d.claimName(st.Table)
 	default:
-		d.edits = append(d.edits, &edit{name: name, after: t, text: st.Text})
+		text, isFormat4 := parse.CutFormat4(st.Text)
+		d.Catalog.AllowsKeylessRows = d.Catalog.AllowsKeylessRows || isFormat4
+		d.edits = append(d.edits, &edit{name: name, after: t, text: text})
 		d.report("table", name, "created")
 	}
 }
@@ -339,12 +340,8 @@ func (d *definer) createTableAs() {
 
 func (d *definer) dropTables() {
 	for _, name := range d.Statement.Names {
-		key := d.names().locate(name)
-		e := d.edit(key)
-		if t := d.Catalog.Damaged(key); e == nil && t.IsTable() && !d.halted {
-			e = &edit{name: key, before: t, isDamaged: true}
-			d.edits = append(d.edits, e)
-		} else if e == nil {
+		e := d.edit(d.names().locate(name))
+		if e == nil {
 			d.editExisting(name, d.Statement.If)
 			continue
 		}
@@ -441,6 +438,7 @@ func (d *definer) record() {
 			d.Txn.AddedLabel(e.name, *e.addedLabel)
 		}
 		d.recordEffects(e)
+		d.recordTakenPrefixes(e)
 		if e.replacesKey {
 			d.Catalog.ReplacedKey(d.Txn, e.name, childChecker{d.previewer()})
 		}

@@ -281,8 +281,7 @@ func (m *migrator) convert(e *edit) types.Row {
 }
 
 func (e *edit) descriptorWrite() write {
-	w := write{key: e.name, existed: e.before != nil, exists: e.after != nil,
-		unchecked: e.isDamaged}
+	w := write{key: e.name, existed: e.before != nil, exists: e.after != nil}
 	if w.existed {
 		w.old = e.before.Descriptor()
 	}

@@ -117,11 +117,8 @@ func (r *Executor) noTable(name parse.Name) *sqlerr.Error {
 	if r.Statement != nil && r.Statement.Kind == parse.DropTable {
 		sqlerr.WithWireMessage(err, `table "%s" does not exist`, name.Is)
 	}
-	switch {
-	case slices.Contains(names, name.Is):
+	if slices.Contains(names, name.Is) {
 		return err.Advise("It is not in the snapshot of this transaction: BEGIN a new one.")
-	case r.Catalog.Damaged(name.Is) != nil:
-		return err.Advise("Its descriptor was deleted or overwritten. DROP TABLE removes its rows.")
 	}
 	return schema.Suggest(err.Advise("CREATE TABLE creates one."), name.Is, names)
 }

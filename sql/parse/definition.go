@@ -206,8 +206,13 @@ func (p *parser) table(st *Statement) {
 	if p.accept("LAYOUT") && !p.accept("ROWS") {
 		p.require("COLUMNS")
 		st.ByColumn = true
+		p.acceptSilently("FORMAT4") // see CutFormat4
 	}
 }
+
+// CutFormat4 returns the text of a CREATE TABLE without the option FORMAT4, and whether it had that. The migration
+// of a saved run adds the option, which must not become part of the table's descriptor.
+func CutFormat4(text string) (rest string, found bool) { return strings.CutSuffix(text, " FORMAT4") }
 
 // namesColumnsOnly reports whether the (a, b) AS of CREATE TABLE ... AS is next.
 func (p *parser) namesColumnsOnly() bool {

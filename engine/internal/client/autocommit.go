@@ -25,6 +25,42 @@ type autoStatement struct {
 	committing   bool        // the operation succeeded, so the transaction is committed
 	rollingBack  bool        // the operation failed, so the transaction is rolled back
 	opResult     view.Result // the operation's result
+	approver     Approver    // may be nil
+	mustRetry    bool        // the approver has refused the attempt because of a conflict
+}
+
+// Approver is engine.CommitApprover.
+type Approver interface {
+	ApproveCommit(txn uint64, op *view.Op, level base.Isolation, locks bool) error
+}
+
+// SetApprover makes each attempt of an autocommit statement ask a before it commits.
+func (tk *Ticket) SetApprover(a Approver) { tk.auto.approver = a }
+
+// commitIfApproved commits the current attempt of an autocommit statement, or rolls it back.
+func (tk *Ticket) commitIfApproved() {
+	a := tk.auto
+	err := tk.askApprover()
+	if err == nil {
+		tk.txn.commit()
+		return
+	}
+	a.opResult = view.Result{Err: err}
+	a.rollingBack = true
+	a.mustRetry = operation.IsRetryable(err) && a.attempts < operation.MaxAutocommitAttempts
+	tk.txn.coord.Rollback()
+}
+
+// askApprover calls the approver, if there is one, with the mutex released.
+func (tk *Ticket) askApprover() error {
+	if tk.auto.approver == nil {
+		return nil
+	}
+	o := &tk.auto.options
+	tk.clients.Mutex.Unlock()
+	defer tk.clients.Mutex.Lock()
+	return tk.auto.approver.ApproveCommit(uint64(tk.txn.id), &tk.op, o.Isolation,
+		o.Pessimistic || o.Locking)
 }
 
 // SubmitAuto starts op in its own transaction (autocommit). After a conflict or a deadlock the
@@ -123,7 +159,7 @@ func (tk *Ticket) Next() {
 	case tk.auto.rollingBack:
 		tk.txn.coord.Rollback()
 	case tk.auto.committing:
-		tk.txn.commit()
+		tk.commitIfApproved()
 	default:
 		tk.clients.startAttempt(tk)
 	}
@@ -139,9 +175,12 @@ func (c *Clients) handleAutocommitReply(t *Txn, tk *Ticket, reply *txn.Reply) {
 		c.sched.Defer(tk)
 		return
 	// Next starts another attempt. Under wait-die it would meet the same holder, and die at once.
-	case isRetryable(code) && a.attempts < operation.MaxAutocommitAttempts &&
+	case a.mustRetry, isRetryable(code) && a.attempts < operation.MaxAutocommitAttempts &&
 		reply.Failure.Policy != base.WaitDie:
-		a.opResult, a.committing = view.Result{}, false
+		a.opResult = view.Result{}
+		a.committing = false
+		a.rollingBack = false
+		a.mustRetry = false
 		c.recordOutcome(t, reply)
 		c.end(t)
 		c.sched.Defer(tk)

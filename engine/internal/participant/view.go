@@ -72,6 +72,16 @@ func (p *Participant) Versions(span base.Span, fn func(key string, v base.Versio
 	})
 }
 
+// NewestValues calls fn for the latest committed value of each key in span, even a tombstone.
+func (p *Participant) NewestValues(span base.Span, fn func(key string, v base.Value)) {
+	p.keys.Ascend(span, func(rec *record) bool {
+		if v, found := rec.Newest(); found {
+			fn(rec.Key, v.Value)
+		}
+		return true
+	})
+}
+
 // GCThreshold returns the timestamp below which versions may have been garbage collected (rule G1
 // in protocol.md).
 func (p *Participant) GCThreshold() base.TS { return p.gcThreshold }

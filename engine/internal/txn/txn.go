@@ -154,13 +154,13 @@ func (t *Txn) IsUnused() bool {
 // HasWritten reports whether a write is buffered.
 func (t *Txn) HasWritten() bool { return t.writes.len() > 0 }
 
-// AllWrites returns the buffered writes in key order, also during COMMIT. Do not modify them.
-func (t *Txn) AllWrites() []base.Write { return t.writes.all() }
-
-// BufferedKeys returns the sorted keys of the buffered writes in a span.
-func (t *Txn) BufferedKeys(s base.Span) []string {
-	keys, _ := t.writes.keysIn(&s, -1, false)
-	return keys
+// WritesIn returns the writes to a span, in key order.
+func (t *Txn) WritesIn(span base.Span) (writes []base.Write) {
+	t.writes.ascend(span, func(w base.Write) bool {
+		writes = append(writes, w)
+		return true
+	})
+	return writes
 }
 
 // BufferedWrites returns up to limit writes of an active transaction, in key order, and the number

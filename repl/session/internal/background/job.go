@@ -15,6 +15,7 @@ import (
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/keyguard"
 	"conclave/repl/session/internal/stmt"
+	"conclave/sql/catalog"
 	"conclave/util/text/phrase"
 )
 
@@ -29,6 +30,7 @@ type job struct {
 
 	loop       retry.Loop
 	txn        backend.Txn       // of the current or latest attempt
+	sqlTxn     *catalog.Txn      // the catalog's state of txn
 	firstTxn   uint64            // the ID of the first attempt, whose age the retries keep
 	ticket     backend.Ticket    // of the operation in flight; nil between attempts
 	op         engine.Op         // the operation that Next returned last
@@ -157,11 +159,12 @@ func (j *job) Next(last *engine.Result) (*engine.Op, error) {
 		return nil, err
 	}
 	j.runner.catalog.Sees(nil, &j.op)
+	j.sqlTxn.WroteKey(&j.op)
 	return &j.op, nil
 }
 
-// admit returns an error if the write j.op could damage a table. A compensation was checked with its step, and
-// always runs, so that its saga can end.
+// admit returns an error if the write j.op could damage a table. A compensation has been admitted with its step, and
+// is judged again only at its commit.
 func (j *job) admit() error {
 	r := j.runner
 	if !r.catalog.MayHaveTables() {
@@ -200,6 +203,12 @@ func (j *job) Begin() error {
 	j.note = note
 	if err == nil {
 		j.txn, j.firstTxn = txn, cmp.Or(j.firstTxn, txn.ID())
+		// No write of a job is blind, because its level is at least SNAPSHOT.
+		j.sqlTxn = &catalog.Txn{ID: txn.ID(), Own: true, Options: j.runner.Host.Settings().TxnOptions()}
+		if j.sqlTxn.Options.Isolation == engine.ReadCommitted {
+			j.sqlTxn.Options.Isolation = engine.Snapshot
+		}
+		j.runner.catalog.Begin(j.sqlTxn)
 	}
 	return err
 }
@@ -222,6 +231,11 @@ func (j *job) CommitOp() (engine.Op, error) {
 			op.IfLocked = engine.TimeOut
 		}
 	}
+	if err := j.runner.catalog.Commit(j.sqlTxn); err != nil {
+		return op, err
+	}
+	// If the job is cancelled or its service is killed, the catalog must ask for the outcome.
+	j.runner.catalog.End(j.sqlTxn, catalog.Undecided)
 	return op, nil
 }
 
@@ -231,6 +245,8 @@ func (j *job) Retry(stage retry.Stage, err error) bool {
 	j.ticket = nil
 	if err != errNoWrites {
 		if stage == retry.Committing {
+			j.sqlTxn.CommitTS = j.loop.Commit.CommitTS
+			j.runner.catalog.End(j.sqlTxn, catalog.OutcomeOf(err, &j.loop.Commit, false))
 			err = j.recordCommit(err)
 		}
 		if once.Unknown(err) {

@@ -3,6 +3,7 @@ package keyguard
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"conclave/engine"
 	"conclave/engine/errcode"
@@ -29,13 +30,13 @@ func (g *Guard) checkValue(table *schema.Table, key string, value *string) *sqle
 	if table.ByColumn {
 		return nil
 	}
-	return g.checkConstraints(table, row, always)
+	return g.checkConstraints(table, row, nil)
 }
 
 // fitsTypes reports whether the values of a row are within the widths, lengths and scales of their columns.
 func fitsTypes(table *schema.Table, row types.Row) bool {
 	for c, value := range row {
-		if value.IsNull() {
+		if value.IsNull() || table.Columns[c].Decl == types.Of(types.Int) {
 			continue
 		}
 		stored, err := types.Parse(value.String(), table.Columns[c].Decl, nil)
@@ -49,7 +50,13 @@ func fitsTypes(table *schema.Table, row types.Row) bool {
 // contradictsKey reports whether a row has another primary key than the key that stores it, as after PUT t/1/id 2.
 func contradictsKey(table *schema.Table, key string, row types.Row) bool {
 	isNull := func(column int) bool { return row[column].IsNull() }
-	return !slices.ContainsFunc(table.Key.Columns, isNull) && table.RowKey(row) != table.SpanAround(key).From
+	if slices.ContainsFunc(table.Key.Columns, isNull) {
+		return false
+	}
+	if table.ByColumn {
+		return !strings.HasPrefix(key, table.RowKey(row))
+	}
+	return key != table.RowKey(row)
 }
 
 func invalidRowError(table *schema.Table, key string) *sqlerr.Error {
@@ -72,6 +79,7 @@ func columnOf(table *schema.Table, key string) int {
 	return table.Column(key[len(table.SpanAround(key).From):])
 }
 
+// checkConstraints checks NOT NULL and CHECK. If isKnown is nil, all columns are known.
 func (g *Guard) checkConstraints(table *schema.Table, row types.Row, isKnown func(column int) bool) *sqlerr.Error {
 	return exec.CheckRow(exec.Job{Catalog: g.Catalog, Txn: g.sqlTxn(), Env: g.Env, Now: g.Now}, table, row, isKnown)
 }
@@ -82,9 +90,9 @@ type columnKey struct {
 	key   string
 }
 
-// needsRowCheck reports whether a write that checkValue allows can still leave an invalid row.
-func needsRowCheck(table *schema.Table, op *engine.Op) bool {
-	written := columnOf(table, op.Key)
+// needsRowCheck reports whether a write that checkValue allows can still leave an invalid row. written is
+// the column of its key, or -1.
+func needsRowCheck(table *schema.Table, written int, op *engine.Op) bool {
 	if written < 0 {
 		return false
 	}
@@ -97,15 +105,18 @@ func needsRowCheck(table *schema.Table, op *engine.Op) bool {
 	return len(table.Checks) > 0 || (op.Kind == engine.OpIncr && !takesAnySum)
 }
 
+// knowledge reports whether a key is certain to have the value that Guard.value has returned.
+type knowledge func(key string, value *string) bool
+
 // checkRows checks the rows of some keys, with the values that the statement has given them. It ignores a
 // constraint that depends on a key for which isKnown is false.
-func (g *Guard) checkRows(keys []columnKey, isKnown func(key string) bool) error {
+func (g *Guard) checkRows(keys []columnKey, isKnown knowledge) error {
 	isChecked := map[string]bool{}
 	for _, k := range keys {
 		rowKey := k.table.SpanAround(k.key).From
 		var err *sqlerr.Error
-		if isKnown(k.key) {
-			err = g.checkValue(k.table, k.key, g.value(k.key))
+		if value := g.value(k.key); isKnown(k.key, value) {
+			err = g.checkValue(k.table, k.key, value)
 		}
 		if err == nil && !isChecked[rowKey] {
 			isChecked[rowKey] = true
@@ -119,23 +130,30 @@ func (g *Guard) checkRows(keys []columnKey, isKnown func(key string) bool) error
 }
 
 // checkColumns checks NOT NULL and CHECK for one row under LAYOUT COLUMNS.
-func (g *Guard) checkColumns(table *schema.Table, rowKey string, isKnown func(key string) bool) *sqlerr.Error {
-	var pairs []engine.Pair
-	for _, key := range table.KeysOf(rowKey) {
-		if value := g.value(key); value != nil {
+func (g *Guard) checkColumns(table *schema.Table, rowKey string, isKnown knowledge) *sqlerr.Error {
+	pairs := make([]engine.Pair, 0, len(table.Columns))
+	var unknown []int
+	for column := range table.Columns {
+		key := rowKey + table.Columns[column].Name
+		value := g.value(key)
+		if value != nil {
 			pairs = append(pairs, engine.Pair{Key: key, Value: *value})
 		}
+		if !slices.Contains(table.Key.Columns, column) && !isKnown(key, value) {
+			unknown = append(unknown, column)
+		}
 	}
-	if pairs == nil {
+	if len(pairs) == 0 {
 		return nil // the row has been deleted
 	}
 	row := make(types.Row, len(table.Columns))
 	if _, isValid := table.DecodeRow(pairs, row); !isValid {
 		return nil // another column was invalid already, and the user may be repairing them one by one
 	}
-	return g.checkConstraints(table, row, func(column int) bool {
-		return slices.Contains(table.Key.Columns, column) || isKnown(rowKey+table.Columns[column].Name)
-	})
+	if unknown == nil {
+		return g.checkConstraints(table, row, nil)
+	}
+	return g.checkConstraints(table, row, func(column int) bool { return !slices.Contains(unknown, column) })
 }
 
 // RowCheck is the last part of a statement that writes columns of rows. It runs in the statement's transaction,
@@ -179,6 +197,10 @@ func (c *RowCheck) Next(g Guard, last *engine.Result) (*engine.Op, error) {
 		return &c.op, nil
 	}
 	c.op = engine.Op{}
+	// If the statement has a transaction of its own, its commit follows at once, and checks the rows.
+	if g.SQLTxn == nil && g.Cluster != nil {
+		return nil, nil
+	}
 	return nil, g.checkRows(c.keys, g.isReadable)
 }
 
@@ -190,7 +212,7 @@ func linkedKeys(written []columnKey) (linked []string) {
 	}
 	for _, k := range written {
 		rowKey := k.table.SpanAround(k.key).From
-		for _, column := range exec.WrittenColumns(k.table, []int{columnOf(k.table, k.key)}) {
+		for _, column := range exec.WrittenColumns(k.table, []int{k.table.Column(k.key[len(rowKey):])}) {
 			key := rowKey + k.table.Columns[column].Name
 			if !isWritten[key] && !slices.Contains(k.table.Key.Columns, column) {
 				isWritten[key] = true
@@ -202,7 +224,10 @@ func linkedKeys(written []columnKey) (linked []string) {
 }
 
 // isReadable reports whether Guard.value knows a key. A key on a node that is down may have any value.
-func (g *Guard) isReadable(key string) bool {
+func (g *Guard) isReadable(key string, value *string) bool {
+	if g.Cluster == nil || value != nil {
+		return true
+	}
 	_, isBuffered := g.buffered(key)
-	return isBuffered || g.Cluster == nil || !g.Catalog.Store.IsDown(key)
+	return isBuffered || !g.Catalog.Store.IsDown(key)
 }

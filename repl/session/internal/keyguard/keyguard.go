@@ -1,5 +1,6 @@
 // Package keyguard keeps key-value statements from damaging SQL tables. Each write that a user spells as a key
-// passes through [Guard.Admit]: those of single statements, MSET, IMPORT, sagas and services.
+// passes through [Guard.Admit]: those of single statements, MSET, IMPORT, sagas and services. Their
+// transactions, and the compensations of sagas, are judged again when they commit; see commit.go.
 //
 //	t                         refused: the descriptor
 //	t@i/…, t#i/…, t#/…        refused: index entries, uniqueness keys and counters
@@ -34,8 +35,8 @@ type Guard struct {
 	Catalog *catalog.Catalog
 	Store   backend.Store
 	Cluster *engine.Cluster // nil on an external store
-	Txn     backend.Txn     // nil before an autocommit transaction has begun
-	// SQLTxn is the catalog's state of Txn. It is nil unless a session has begun Txn.
+	Txn     backend.Txn     // nil before an autocommit transaction has begun, and in CheckCommit
+	// SQLTxn is the catalog's state of Txn. Before the commit, it is nil unless a session has begun Txn.
 	SQLTxn *catalog.Txn
 	// Env and Now are the settings and the time with which a CHECK is evaluated.
 	Env *builtin.Env
@@ -63,14 +64,14 @@ func (g Guard) Admit(ops []engine.Op, rowCheck *RowCheck) error {
 		return nil
 	}
 	for _, table := range g.tables {
-		g.Catalog.WroteRowKey(g.SQLTxn, table)
+		g.Catalog.WroteRowKey(g.SQLTxn, table, 0)
 	}
 	return nil
 }
 
 // AdmitStep returns an error if the step of a saga must not start. Its writes pass through Admit when they run.
-// Its compensation runs unchecked at some later time, so that must be harmless whatever the keys hold by then.
-// Only the result of a compensation's INCR cannot be known, and is not checked.
+// Its compensation runs at some later time, so it is refused now only for faults that do not depend on the data.
+// The others, such as the result of its INCR, are found at its commit.
 func (g Guard) AdmitStep(writes, compensation []engine.Op) error {
 	if err := g.checkAll(writes, false); err != nil {
 		return err
@@ -83,7 +84,7 @@ func (g Guard) AdmitStep(writes, compensation []engine.Op) error {
 	for _, op := range compensation {
 		isKnown[op.Key] = op.Kind != engine.OpIncr
 	}
-	return g.checkRows(g.columns, func(key string) bool { return isKnown[key] })
+	return g.checkRows(g.columns, func(key string, _ *string) bool { return isKnown[key] })
 }
 
 // checkAll checks operations in their order, each with the values that the earlier ones have written.
@@ -102,26 +103,13 @@ func (g *Guard) checkAll(ops []engine.Op, isLater bool) error {
 	return nil
 }
 
-// Recheck returns an error if the transaction must not commit, because it has written a key before another
-// transaction gave that key to a table. It sees the writes of the simulated cluster only. It cannot tell them
-// from those of SQL, so it skips a transaction that has written tables.
-func (g Guard) Recheck() error {
-	buffer, isSimulated := g.Txn.(writeBuffer)
-	if !isSimulated || g.SQLTxn.HasWritten() || !g.Txn.HasWritten() {
-		return nil
+// Repeats reports whether op is a PUT of the value that its transaction has given the key already.
+func (g Guard) Repeats(op *engine.Op) bool {
+	if op.Kind != engine.OpPut {
+		return false
 	}
-	for _, name := range g.Catalog.NamesChangedSince(g.SQLTxn) {
-		end := schema.PrefixEnd(name + "@") // the greatest of the separators
-		write, exists := buffer.FirstBufferedWrite(name)
-		for exists && write.Key < end {
-			op := engine.Op{Kind: engine.OpCPut, Key: write.Key, New: optional(write.Value, !write.Deleted)}
-			if err := g.check(&op, true); err != nil {
-				return err
-			}
-			write, exists = buffer.FirstBufferedWrite(write.Key + "\x00")
-		}
-	}
-	return nil
+	value, _ := g.buffered(op.Key)
+	return value != nil && *value == op.Value
 }
 
 // writeBuffer is a transaction of the simulated cluster.
@@ -145,11 +133,7 @@ func (g *Guard) check(op *engine.Op, isLater bool) error {
 	if !operation.Of(op.Kind).Writes() && op.Kind != engine.OpLock {
 		return nil
 	}
-	name := op.Key
-	if i := strings.IndexAny(name, "/@#"); i >= 0 {
-		name = name[:i]
-	}
-	for _, table := range g.Catalog.SchemasOf(g.sqlTxn(), name, g.descriptor) {
+	for _, table := range g.Catalog.SchemasOf(g.sqlTxn(), catalog.NameIn(op.Key), g.descriptor) {
 		if err := g.checkAgainst(table, op, isLater); err != nil && g.err == nil {
 			return err
 		}
@@ -252,7 +236,7 @@ func (g *Guard) committed(key string) (value *string) {
 		return optional(version.Value, exists && !version.Deleted)
 	}
 	if store, canPeek := g.Store.(Peeker); canPeek && g.err == nil {
-		var txn uint64
+		txn := g.sqlTxn().ID
 		if g.Txn != nil {
 			txn = g.Txn.ID()
 		}

@@ -58,14 +58,23 @@ func (g *Guard) checkRow(table *schema.Table, op *engine.Op, isLater bool) *sqle
 		bypassed = rowChange(table, op.Key, op.Old, after).bypassed(table)
 	}
 	if bypassed == "" {
-		if needsRowCheck(table, op) {
+		if column := columnOf(table, op.Key); needsRowCheck(table, column, op) {
 			g.columns = append(g.columns, columnKey{table, op.Key})
+			// The sum of an INCR is checked with its row.
+			if op.Kind == engine.OpIncr && table.Columns[column].Type == types.Int {
+				return nil
+			}
 		}
 		return g.checkValue(table, op.Key, after)
 	}
-	err := refusal(op.Key, "is in a row of", table)
+	return bypassError(table, op.Key, after == nil, bypassed)
+}
+
+// bypassError refuses the write or the deletion of a key, which would bypass an index or a foreign key.
+func bypassError(table *schema.Table, key string, isDeletion bool, bypassed string) *sqlerr.Error {
+	err := refusal(key, "is in a row of", table)
 	name := schema.FormatTable(table)
-	if after == nil && !table.ByColumn {
+	if isDeletion && !table.ByColumn {
 		return err.Advise("Deleting it would bypass %s: use DELETE FROM %s WHERE ...", bypassed, name)
 	}
 	return err.Advise("Writing it would bypass %s: use INSERT INTO %s, UPDATE %[2]s or DELETE FROM %[2]s.",
