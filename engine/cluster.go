@@ -141,6 +141,9 @@ func (c *Cluster) SetSettings(s Settings) error {
 	if stateOf(c).settings.LeaderLease != before.LeaderLease {
 		worldOf(c).CancelLeases()
 	}
+	if stateOf(c).settings.PaperRaft != before.PaperRaft {
+		worldOf(c).TopologyChanged() // other timers must run now
+	}
 	// Timers that are already running assume the old latency, and would now fire too early.
 	if stateOf(c).settings.SlowerThan(&before) {
 		worldOf(c).PostponeTimers()

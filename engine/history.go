@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/check"
 	"conclave/engine/internal/clienterr"
+	"conclave/engine/internal/inspect"
 	"conclave/engine/view"
 )
 
@@ -22,7 +23,8 @@ import (
 //	Partial   bool           // transactions ran before the first of Txns
 type History = check.History
 
-// Anomaly is a violation of an isolation level, of atomicity or of durability. Its fields are:
+// Anomaly is a violation of an isolation level, of atomicity, of durability, or of one of Raft's
+// properties, such as "Election Safety". Its fields are:
 //
 //	Name       string   // Adya's, such as "G2-item" (write skew), or one such as "atomicity"
 //	Txns       []uint64 // in the order of the cycle
@@ -30,6 +32,7 @@ type History = check.History
 //	Words      []string // one sentence for each edge
 //	Edges      []Edge   // Cycle as data: From, To, Label, Kind, Key and Scan; empty without a cycle
 //	CommonName string   // "stale read" or "causal reverse" for such a cycle of a strict level
+//	Raft       *view.RaftViolation // the nodes, terms and index, if the property is Raft's
 type Anomaly = check.Anomaly
 
 // Level is the isolation level at which a history is checked: [CheckOwn] or another Check constant.
@@ -236,9 +239,16 @@ type AnomalySearch struct {
 // Search returns the anomalies that [Cluster.Check] finds, and the limits of its search.
 func (t Tooling) Search(level Level) (search AnomalySearch) {
 	if checker := newChecker(t.cluster); checker != nil {
-		return searchOf(checker, checker.Anomalies(level))
+		search = searchOf(checker, checker.Anomalies(level))
 	}
+	search.Anomalies = append(search.Anomalies, t.RaftAnomalies()...)
 	return search
+}
+
+// RaftAnomalies returns the violations of Raft's properties. They need no history.
+func (t Tooling) RaftAnomalies() []Anomaly {
+	defer lock(t.cluster).Unlock()
+	return inspect.RaftAnomalies(worldOf(t.cluster))
 }
 
 func searchOf(checker *check.Checker, found []Anomaly) AnomalySearch {
@@ -261,12 +271,14 @@ func (t Tooling) PrepareCheck(
 ) func() AnomalySearch {
 	defer lock(t.cluster).Unlock()
 	snapshot := clientsOf(t.cluster).History.Snapshot()
+	ofRaft := inspect.RaftAnomalies(worldOf(t.cluster))
 	return func() (search AnomalySearch) {
-		if snapshot == nil {
-			return search
+		if snapshot != nil {
+			checker := snapshot.NewChecker(filterLock, cancelled)
+			search = searchOf(checker, checker.Anomalies(level))
 		}
-		checker := snapshot.NewChecker(filterLock, cancelled)
-		return searchOf(checker, checker.Anomalies(level))
+		search.Anomalies = append(search.Anomalies, ofRaft...)
+		return search
 	}
 }
 
@@ -327,7 +339,7 @@ type CheckCache struct {
 
 // Check returns the anomalies of Tooling.Search.
 func (cache *CheckCache) Check(c *Cluster, level Level) []Anomaly {
-	if level.IsStrict() { // the cache ignores real time
+	if level.IsStrict() || c.Tooling().RaftAnomalies() != nil { // the cache ignores both
 		return c.Tooling().Search(level).Anomalies
 	}
 	cache.buf = append(cache.buf[:0], byte(level))

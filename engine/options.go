@@ -135,6 +135,9 @@ type Settings struct {
 	// Without is a rule to leave out of its protocol, or 0. It can change only before the first
 	// transaction, and excludes Options.Dir.
 	Without Rule
+
+	// PaperRaft turns Raft's PreVote and CheckQuorum off (SET raft paper).
+	PaperRaft bool
 }
 
 // TxnOptions configures a transaction. The zero value is optimistic and read-write, with snapshot
@@ -319,6 +322,7 @@ func (s *Settings) base(keepVersions bool, replicas int) base.Settings {
 		LeaderLease:     base.Time(s.LeaderLease),
 		Timestamps:      timestamp.Source(s.Timestamps),
 		Without:         s.Without,
+		PaperRaft:       s.PaperRaft,
 	}
 	b.Replicated = replicas > 1
 	if b.Replicated && b.Protocol != protocol.Percolator {

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"conclave/engine/internal/fault"
 	"conclave/engine/internal/inspect"
 	"conclave/engine/view"
 )
@@ -20,4 +21,23 @@ func (c *Cluster) RaftViews(key string, entries int) []RaftView {
 func (c *Cluster) NextEventAt() int64 {
 	defer lock(c).Unlock()
 	return int64(inspect.NextEventAt(schedOf(c)))
+}
+
+// StageLogs implements LOGS: it gives each replica of a new cluster with one range, in node order,
+// a log of no-op entries with the given terms.
+func (t Tooling) StageLogs(logs [][]uint64) error {
+	c := t.cluster
+	defer lock(c).Unlock()
+	if stateOf(c).dir != nil {
+		return view.Errorf(view.ErrUnsupported,
+			"LOGS would replace the logs of the data folder. It works without --data.")
+	}
+	return fault.StageLogs(schedOf(c), logs, clientsOf(c).LastTxnID() != 0)
+}
+
+// IsClockHeld reports whether LOGS has staged an exercise that no statement has begun to answer.
+// Time should then pass only when the user asks for that.
+func (t Tooling) IsClockHeld() bool {
+	defer lock(t.cluster).Unlock()
+	return worldOf(t.cluster).IsClockHeld && !schedOf(t.cluster).WaitsForEvents()
 }

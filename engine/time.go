@@ -56,9 +56,12 @@ func (c *Cluster) Auto() bool {
 }
 
 // Step runs the next n events: messages, syncs, and timers that are due. If no event is left and a
-// statement is waiting for one, time advances to the next timer.
+// statement is waiting for one, or LOGS has held the clock, time advances to the next timer.
 func (c *Cluster) Step(n int) StepView {
 	defer lockToRun(c).Unlock()
+	if worldOf(c).IsClockHeld {
+		return c.stepOrAdvance(n)
+	}
 	return schedOf(c).Step(n)
 }
 
@@ -66,11 +69,15 @@ func (c *Cluster) Step(n int) StepView {
 // waiting.
 func (c *Cluster) StepOrAdvance() StepView {
 	defer lockToRun(c).Unlock()
+	return c.stepOrAdvance(1)
+}
+
+func (c *Cluster) stepOrAdvance(n int) StepView {
 	saved := schedOf(c).WaitsForEvents
 	defer func() { schedOf(c).WaitsForEvents = saved }()
 	// Step advances time only for a waiting statement, so pretend that there is one.
 	schedOf(c).WaitsForEvents = func() bool { return true }
-	return schedOf(c).Step(1)
+	return schedOf(c).Step(n)
 }
 
 // Run resumes the cluster, also from a breakpoint. It runs until every statement that was waiting

@@ -24,6 +24,12 @@ const (
 	ConflictCheck       = safety.ConflictCheck
 	PrimaryFirst        = safety.PrimaryFirst
 	ElectionRestriction = safety.ElectionRestriction
+	OneVote             = safety.OneVote
+	ForcedVote          = safety.ForcedVote
+	ForcedEntry         = safety.ForcedEntry
+	CommitQuorum        = safety.CommitQuorum
+	OwnTermCommit       = safety.OwnTermCommit
+	ConsistencyCheck    = safety.ConsistencyCheck
 	ReadQuorum          = safety.ReadQuorum
 	CommitWait          = safety.CommitWait
 )
@@ -31,13 +37,14 @@ const (
 // TraceOmission is the kind of the trace event at which the missing rule, Status, changes a step of
 // Node. Some rules have details:
 //
-//	forced-...            AffectedLSN is the record that is not synced
+//	forced-...            AffectedLSN is the record that is not synced, except for forced-vote
 //	all-votes             the vote of Payload.Node is missing
 //	wait-before-...       Payload.Group is the range that decides alone
 //	held-locks            Payload.Group is the range that releases its keys
 //	conflict-check        Payload.Other has committed Key at Timestamp
 //	election-restriction  Payload.Node is a candidate in Payload.Group; its log ends in Payload.Term
-//	read-quorum           Payload.Group is the range that is read
+//	own-term-commit       Payload.Index and Payload.Term are those of the no-op that is left out
+//	Raft's other rules    Payload.Group is the range
 const TraceOmission = effect.RuleOmitted
 
 // Without returns the rule that the cluster leaves out, or 0.

@@ -3,6 +3,7 @@ package repl
 import (
 	"strconv"
 
+	"conclave/engine/view"
 	"conclave/repl/lang"
 	"conclave/repl/lang/play"
 	"conclave/repl/result"
@@ -248,9 +249,25 @@ func (o *jsonWriter) anomalies(found []result.Anomaly) {
 		o.str("name", a.Name)
 		o.key("txns").strings(a.Txns)
 		o.key("cycle").strings(a.Cycle)
+		if v := a.Source.Raft; v != nil {
+			o.raftViolation(v)
+		}
 		o.close('}')
 	}
 	o.close(']')
+}
+
+func (o *jsonWriter) raftViolation(v *view.RaftViolation) {
+	o.str("range", v.Range)
+	o.key("nodes").strings(v.Nodes[:])
+	o.key("terms").open('[')
+	for _, term := range v.Terms {
+		o.item().uint(term)
+	}
+	o.close(']')
+	if v.Index != 0 {
+		o.key("index").uint(v.Index)
+	}
 }
 
 func (o *jsonWriter) together(list []result.Combination) {

@@ -205,7 +205,7 @@ func (t *Text) appendParagraphs(dst []byte, text string) []byte {
 }
 
 // stepNumber matches the number of a step of WHY, below which its further lines are indented.
-var stepNumber = lazy.Regexp(`^[1-9]\. `)
+var stepNumber = lazy.Regexp(`^[1-9][0-9]?\. `)
 
 // appendError appends an error: its code, its message, and the advice on a separate line. For a
 // failed COMMIT it adds the participants' votes.

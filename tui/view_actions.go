@@ -125,7 +125,10 @@ func (m *model) explain() tea.Cmd {
 	isAboutWait := focus.Panel == screen.Sessions || (hasWaitingSession && !hasTxnEnded)
 	saga := step.Facts.AnnouncedSaga
 	isAboutSaga := saga != "" && !m.ui.State.ShowsSteps
-	if hasAccountSteps && !isAboutWait && !isAboutSaga {
+	// The Raft view is about its election if that is still open, or if no transaction has run.
+	raft := m.scene.Raft
+	isAboutRange := raft != nil && (raft.Table.Leader == "" || !hasAccountSteps) && !m.ui.State.ShowsSteps
+	if hasAccountSteps && !isAboutWait && !isAboutSaga && !isAboutRange {
 		m.ui.State.ShowsSteps = !m.ui.State.ShowsSteps
 		return nil
 	}
@@ -141,6 +144,8 @@ func (m *model) explain() tea.Cmd {
 		st = lang.Why{Session: newestSession}
 	case isAboutSaga:
 		st = lang.Why{Session: saga}
+	case isAboutRange:
+		st = lang.Why{Session: raft.Table.Range}
 	case hasTxnInDiagram:
 		st = lang.Why{HasTxn: true, Txn: lang.TxnID(m.scene.Txn)}
 	default:

@@ -187,7 +187,7 @@ func sentence(clauses ...string) string {
 	return strings.TrimSuffix(strings.TrimSpace(strings.Join(clauses, ", ")), ".") + "."
 }
 
-// describeResults returns the results of the latest step, its pictures and tables, the waiting
+// describeResults returns the results of the latest step, its Raft messages, pictures and tables, the waiting
 // sessions, the alarms, the warnings and a note. An Answer is the short form of a result, such as "committed @7".
 func describeResults(s *scene.Scene, note string) (list []string) {
 	facts := &s.Step.Facts
@@ -202,6 +202,7 @@ func describeResults(s *scene.Scene, note string) (list []string) {
 			list = append(list, sentence(r.Session+" ran "+r.Statement+": "+r.Answer, r.Detail))
 		}
 	}
+	list = append(list, describeRaftMessages(s)...)
 	for _, r := range facts.PictureResults {
 		if !slices.Contains(s.Step.Tables, r) {
 			list = append(list, describeOutput(r))

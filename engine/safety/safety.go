@@ -31,6 +31,12 @@ const (
 	ConflictCheck       Rule = 5
 	PrimaryFirst        Rule = 81
 	ElectionRestriction Rule = 27
+	OneVote             Rule = 26
+	ForcedVote          Rule = 25
+	ForcedEntry         Rule = 37
+	CommitQuorum        Rule = 38
+	OwnTermCommit       Rule = 28
+	ConsistencyCheck    Rule = 39
 	ReadQuorum          Rule = 30
 	CommitWait          Rule = 77
 )
@@ -144,6 +150,47 @@ var table = []Descriptor{
 			"so that every leader has all committed entries.",
 	},
 	{
+		Rule: OneVote, Name: "one-vote", NeedsReplicas: true,
+		Without: "a replica votes for several candidates in one term",
+		Step:    "votes again",
+		Purpose: "A replica votes for one candidate in a term, so that a term has at most one leader.",
+	},
+	{
+		Rule: ForcedVote, Name: "forced-vote", NeedsReplicas: true,
+		Without: "a replica sends its vote before that is durable",
+		Step:    "the vote is not synced",
+		Purpose: "A replica forces its vote before it sends it, " +
+			"so that it cannot vote again in that term after a crash.",
+	},
+	{
+		Rule: ForcedEntry, Name: "forced-entry", NeedsReplicas: true,
+		Without: "a replica acknowledges an entry before that is durable",
+		Step:    "the entry is not synced",
+		Purpose: "A replica forces an entry before it acknowledges it, " +
+			"so that a majority still has a committed entry after a crash.",
+	},
+	{
+		Rule: CommitQuorum, Name: "commit-quorum", NeedsReplicas: true,
+		Without: "a leader commits an entry as soon as its own log has it",
+		Step:    "commits without a majority",
+		Purpose: "A leader commits an entry only once a majority has it, " +
+			"so that every later election includes a voter with that entry.",
+	},
+	{
+		Rule: OwnTermCommit, Name: "own-term-commit", NeedsReplicas: true,
+		Without: "a new leader appends no no-op, and commits older entries by counting replicas",
+		Step:    "will count replicas for older entries",
+		Purpose: "A leader counts replicas only for an entry of its own term, " +
+			"because an older entry on a majority can still be overwritten.",
+	},
+	{
+		Rule: ConsistencyCheck, Name: "consistency-check", NeedsReplicas: true,
+		Without: "a follower ignores the term of the entry that precedes the new ones",
+		Step:    "accepts a log that does not match",
+		Purpose: "A follower accepts entries only if the entry before them matches the leader's, " +
+			"so that the two logs are equal up to there.",
+	},
+	{
 		Rule: ReadQuorum, Name: "read-quorum", NeedsReplicas: true,
 		Without: "a leader reads without confirming that it leads",
 		Step:    "reads without a quorum",
@@ -198,9 +245,20 @@ func Lookup(name string) (Rule, bool) {
 	return Nothing, false
 }
 
-// IsOfForcedWrite reports whether the rule is to force a log record.
+// IsOfForcedWrite reports whether the rule is to force a record of a commit protocol.
 func (r Rule) IsOfForcedWrite() bool {
 	return r == ForcedPrepare || r == ForcedDecision || r == ForcedCommit
+}
+
+// GuardsRaftLog reports whether the replicas of a range can disagree on their committed entries
+// without the rule.
+func (r Rule) GuardsRaftLog() bool {
+	switch r {
+	case ElectionRestriction, OneVote, ForcedVote, ForcedEntry, CommitQuorum, OwnTermCommit,
+		ConsistencyCheck:
+		return true
+	}
+	return false
 }
 
 // AppliesTo reports whether the rule can be left out of a transaction's protocol, in a cluster with

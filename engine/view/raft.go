@@ -1,6 +1,9 @@
 package view
 
-import "time"
+import (
+	"fmt"
+	"time"
+)
 
 // RolePreCandidate is the RaftReplica.Role of a replica in the PreVote phase. Replica.Role reports
 // such a replica as a candidate.
@@ -19,6 +22,71 @@ type Raft struct {
 	Replicas            []RaftReplica // in node order
 
 	LeaderLease time.Duration // the setting; 0 if there are no leases
+
+	// FirstTerm is the term in which the group was created. Its leader was appointed, not elected.
+	FirstTerm uint64
+	// Violations has the first violation of each of Raft's properties.
+	Violations []RaftViolation
+}
+
+// Leaders returns the nodes that lead in the term of Leader. There are several only if Election
+// Safety is violated.
+func (g *Raft) Leaders() (nodes []string) {
+	term := uint64(0)
+	for _, r := range g.Replicas {
+		if r.Node == g.Leader {
+			term = r.Term
+		}
+	}
+	for _, r := range g.Replicas {
+		if r.Role == RoleLeader && r.Term == term {
+			nodes = append(nodes, r.Node)
+		}
+	}
+	return nodes
+}
+
+// The properties of Raft that a cluster checks (Raft, Figure 3). A violation is an anomaly of that
+// name.
+const (
+	ElectionSafety     = "Election Safety"
+	LeaderCompleteness = "Leader Completeness"
+	StateMachineSafety = "State Machine Safety"
+)
+
+// RaftViolation is a violation of one of Raft's properties by the replicas on two nodes, which may
+// be the same one before and after a crash:
+//
+//	Election Safety       both were leader in one term
+//	Leader Completeness   the first committed the entry at Index, of Terms[0], and the second
+//	                      became leader in Terms[1] without it
+//	State Machine Safety  each applied an entry of its term at Index
+type RaftViolation struct {
+	Property string
+	Range    string
+	Index    uint64 // 0 for Election Safety
+	Nodes    [2]string
+	Terms    [2]uint64
+}
+
+// Words returns a sentence on what each of the two nodes has done.
+func (v *RaftViolation) Words() []string {
+	switch v.Property {
+	case ElectionSafety:
+		return []string{
+			fmt.Sprintf("%s became leader of %s in term %d", v.Nodes[0], v.Range, v.Terms[0]),
+			fmt.Sprintf("%s became leader in term %d too", v.Nodes[1], v.Terms[1]),
+		}
+	case LeaderCompleteness:
+		return []string{
+			fmt.Sprintf("%s committed #%d of term %d in %s", v.Nodes[0], v.Index, v.Terms[0], v.Range),
+			fmt.Sprintf("%s won term %d without that entry", v.Nodes[1], v.Terms[1]),
+		}
+	}
+	return []string{
+		fmt.Sprintf("%s applied #%d of term %d in %s", v.Nodes[0], v.Index, v.Terms[0], v.Range),
+		fmt.Sprintf("%s applied #%d of term %d", v.Nodes[1], v.Index, v.Terms[1]),
+	}
 }
 
 // RaftReplica is one replica of a Raft group. For a node that is down, it is the state that was
@@ -47,6 +115,8 @@ type RaftReplica struct {
 	// Lease is how much longer a leader's lease lasts, and LeaseWait how much longer a new leader
 	// waits for that of its predecessor. Both are measured on the node's own clock.
 	Lease, LeaseWait time.Duration
+
+	IsLearner bool // it has no vote yet; Role does not show that while its node is down
 }
 
 // LastIndex returns the index of the replica's last entry, or 0 if it has none.

@@ -14,7 +14,7 @@ type Group struct {
 	Range, From, To string
 	Leader          string    // the latest leader whose no-op entry was committed
 	Serves          bool      // that leader is up and has not stepped down
-	Term            uint64    // of that leader
+	Term            uint64    // of that leader; 0 if none has served since LOGS
 	Committed       uint64    // the group's commit index
 	Copies          []Replica // the replicas
 	Majority        []string  // the quorum: live voters that reach each other; nil if too few
@@ -22,6 +22,6 @@ type Group struct {
 	MovesFrom, MovesTo string // set while a replica is being moved
 	MoveStage          string // how far that move is: one of the Move constants
 	// Diverged describes a replica that has committed a different entry than the others, or is "".
-	// Only a corrupted log can cause that.
+	// Only a corrupted log or a missing rule can cause that.
 	Diverged string
 }

@@ -100,7 +100,7 @@ func (t *Trace) Value() string { return t.RawFacts.Value }
 func (t *Trace) Status() string { return t.RawFacts.Status }
 
 // Reason returns why a request was rejected, or a statement or transaction failed: a Reason
-// constant.
+// constant. A campaign has ReasonTimeout if the election timer has started it.
 func (t *Trace) Reason() string { return t.RawFacts.Why }
 
 // NoVoteReason returns the reason that the statement VOTE has given a no vote, such as "sold out",

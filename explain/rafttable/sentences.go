@@ -18,7 +18,9 @@ const maxWordedEntries = 6
 // Sentences returns a table as linear text: a line for the group, and one for each replica.
 func (t *Table) Sentences() string {
 	leader := "no leader"
-	if t.Leader != "" {
+	if leaders := t.Leaders(); len(leaders) > 1 {
+		leader = "leaders " + phrase.And(leaders)
+	} else if t.Leader != "" {
 		leader = "leader " + t.Leader
 	}
 	lines := []string{

@@ -131,9 +131,13 @@ func (t *Table) gridFor(width int) grid {
 
 func (t *Table) title(width int) (l Line) {
 	l.add(cells.Plain, fmt.Sprintf("%s   term %d   ", t.Range, t.Term))
-	if t.Leader == "" {
+	leaders := t.Leaders()
+	switch {
+	case t.Leader == "":
 		l.add(cells.Doubt, "no leader")
-	} else {
+	case len(leaders) > 1:
+		l.add(cells.Bad, "leaders "+strings.Join(leaders, " "))
+	default:
 		l.add(cells.Good, "leader "+t.Leader)
 	}
 	l.add(cells.Plain, fmt.Sprintf("   commit index %d  ", t.Commit))
@@ -166,7 +170,7 @@ var RoleTones = map[string]cells.Tone{
 const roleStaleLeader = "stale leader"
 
 func (t *Table) roleOf(r *view.RaftReplica) string {
-	if r.Role == view.RoleLeader && r.Node != t.Leader {
+	if r.Role == view.RoleLeader && !slices.Contains(t.Leaders(), r.Node) {
 		return roleStaleLeader
 	}
 	return r.Role

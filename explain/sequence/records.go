@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"conclave/engine"
+	"conclave/engine/safety"
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
 	"conclave/util/text/kvtext"
@@ -125,7 +126,7 @@ func (col *collector) markDurable(v *engine.TraceView) {
 		if r.DurableAt != v {
 			continue
 		}
-		if r.IsEntry() {
+		if r.IsEntry() && !col.model.Omits(safety.CommitQuorum) {
 			col.mark(v, Note, Routine, "on a majority", "majority").IsMajority = true
 		}
 		if r == col.model.CommitPoint() {

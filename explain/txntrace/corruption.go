@@ -9,7 +9,7 @@ import (
 
 // Recovery takes a corrupt last record for a torn write, and drops it (rule W2). No protocol survives
 // that, so such a loss explains an ending better than any message does. Raft restores a lost entry from
-// the other replicas, so only the records of unreplicated ranges are followed.
+// the other replicas, so a corrupt entry is a fault only once a leader has won without it.
 
 // eventCorrupt is the trace event of CORRUPT. Its Count is the LSN.
 const eventCorrupt = "corrupt"
@@ -17,12 +17,19 @@ const eventCorrupt = "corrupt"
 func (t *Txn) readCorruption(v *engine.TraceView) {
 	for _, r := range t.Records {
 		isTarget := r.Node == v.Node && r.LSN == v.AffectedLSN()
-		isInNodeLog := !r.IsEntry() && !r.IsLost
-		if isTarget && isInNodeLog && r.RecordType() != view.RecordEnd {
-			r.Corruption = t.addFault(FaultCorruption, v)
-			r.Corruption.Corrupt = r
+		switch {
+		case r.IsLost || r.RecordType() == view.RecordEnd:
+		case r.IsEntry() && r.LSNOn[v.Node] == v.AffectedLSN():
+			r.corruptReplica = v
+		case !r.IsEntry() && isTarget:
+			t.addCorruption(r, v)
 		}
 	}
+}
+
+func (t *Txn) addCorruption(r *Record, v *engine.TraceView) {
+	r.Corruption = t.addFault(FaultCorruption, v)
+	r.Corruption.Corrupt = r
 }
 
 func (r *Record) isLostToCorruption() bool { return r.Corruption != nil && r.IsLost }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/engine/safety"
 	"conclave/engine/view"
 )
 
@@ -329,6 +330,9 @@ func FaultsAmong(events []*Event) (seqs []uint64) {
 // LateMajority returns an event for the commit point, if that is a Raft entry's, and a fault, a repair or an
 // election came between the append and the majority. Otherwise it returns nil.
 func (t *Txn) LateMajority() *Event {
+	if t.Omits(safety.CommitQuorum) {
+		return nil
+	}
 	r := t.CommitPoint()
 	if r == nil || !r.IsEntry() {
 		return nil

@@ -1,6 +1,7 @@
 package txntrace
 
 import (
+	"cmp"
 	"slices"
 
 	"conclave/engine"
@@ -56,26 +57,58 @@ func (t *Txn) loseUnforced(crash *Fault) {
 }
 
 // loseOverwritten notes the committed entries that a range's new leader lacks, and reports whether there are any.
-// Such a leader has got a vote that election-restriction would have refused.
-func (t *Txn) loseOverwritten(p *Participant, ready *engine.TraceView) (hasLost bool) {
-	vote := p.voteForOlderLog[ready.Node]
-	if vote == nil {
-		return false
+// noOp begins that leader's term, and at is the event that shows the loss. Only a missing rule or a corrupt log lets
+// such a leader win.
+func (t *Txn) loseOverwritten(p *Participant, noOp, at *engine.TraceView) (hasLost bool) {
+	vote := p.voteForOlderLog[noOp.Node]
+	delete(p.voteForOlderLog, noOp.Node)
+	omission := cmp.Or(vote, p.raftOmission)
+	if omission == nil && noOp.EventKind() == engine.TraceOmission {
+		omission = &Event{TraceView: noOp}
 	}
-	delete(p.voteForOlderLog, ready.Node)
 	for _, r := range t.Records {
-		isMissing := r.Payload.Index >= p.noOp.Payload.Index || r.Payload.Term > vote.Payload.Term
-		isCommitted := r.IsEntry() && r.IsDurable && r.Seq < vote.Seq
-		if r.Range == p.Range && isCommitted && isMissing {
-			r.Omission = vote
-			t.lose(r, ready)
-			hasLost = true
+		isCommitted := r.Range == p.Range && r.IsEntry() && r.IsDurable && r.Payload.Term < noOp.Payload.Term
+		isNewerThanLog := vote != nil && r.Seq < vote.Seq && r.Payload.Term > vote.Payload.Term
+		isMissing := r.Payload.Index >= noOp.Payload.Index || isNewerThanLog
+		switch {
+		case !isCommitted || !isMissing:
+			continue
+		case r.corruptReplica != nil:
+			t.addCorruption(r, r.corruptReplica)
+		case omission != nil:
+			r.Omission = omission
+			if !slices.Contains(t.Omissions, omission) {
+				t.Omissions = append(t.Omissions, omission)
+			}
+		default:
+			continue
 		}
-	}
-	if hasLost {
-		t.Omissions = append(t.Omissions, vote)
+		r.LeaderWithout = noOp.Node
+		t.lose(r, at)
+		hasLost = true
 	}
 	return hasLost
+}
+
+// loseCommitsOfDeposedLeaders notes the entries that a leader has committed alone after its successor had begun to
+// serve. That election may precede the transaction, so it reads the cluster's whole trace.
+func (t *Txn) loseCommitsOfDeposedLeaders() {
+	if !t.Omits(safety.CommitQuorum) {
+		return
+	}
+	noOps := map[Actor]*engine.TraceView{}
+	trace := t.Cluster.Trace(0)
+	for i := range trace {
+		v := &trace[i]
+		p := t.ByRange[v.Payload.Group]
+		noOp := noOps[Actor{v.Node, v.Payload.Group}]
+		switch {
+		case beginsTerm(v):
+			noOps[Actor{v.Node, v.Range}] = v
+		case v.EventKind() == engine.TraceLeaderReady && p != nil && noOp != nil:
+			t.loseOverwritten(p, noOp, &trace[len(trace)-1])
+		}
+	}
 }
 
 // IsUnforced reports whether the missing rule has let the protocol go on before the record was synced.

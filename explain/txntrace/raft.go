@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/engine/safety"
 	"conclave/engine/view"
 )
 
@@ -25,11 +26,13 @@ func (t *Txn) readRaftEvent(p *Participant, v *engine.TraceView) {
 		if p.Pending != nil && p.Node == v.Node && p.stepDown == nil {
 			p.stepDown = &Event{TraceView: v}
 		}
-	case v.EventKind() == engine.TraceOmission:
+	case v.EventKind() == engine.TraceOmission && v.Settings.Without == safety.ElectionRestriction:
 		p.voteForOlderLog[v.Payload.Node] = &Event{TraceView: v}
+	case v.EventKind() == engine.TraceOmission && !beginsTerm(v):
+		p.raftOmission = &Event{TraceView: v}
 	case v.EventKind() == engine.TraceElected:
 		p.elected = v
-	case v.EventKind() == engine.TraceAppend && v.RecordType() == view.RecordNoOp && isNewTerm:
+	case beginsTerm(v) && isNewTerm:
 		p.noOp = v
 		p.oldLeader = p.Node
 		p.wasElectedInMove = p.moveTarget == v.Node && p.Node != v.Node
@@ -38,6 +41,13 @@ func (t *Txn) readRaftEvent(p *Participant, v *engine.TraceView) {
 	case v.EventKind() == engine.TraceLeaderReady && p.oldLeader != "":
 		t.readNewLeader(p, v)
 	}
+}
+
+// beginsTerm reports whether an event appends the no-op of a new leader, or takes its place without the rule
+// own-term-commit. Its payload has the index and the term.
+func beginsTerm(v *engine.TraceView) bool {
+	isOmitted := v.EventKind() == engine.TraceOmission && v.Settings.Without == safety.OwnTermCommit
+	return isOmitted || v.RecordType() == view.RecordNoOp
 }
 
 // commitEntry notes that a leader has found an entry on a majority.
@@ -67,7 +77,7 @@ func (t *Txn) settleEntries(p *Participant, v *engine.TraceView) {
 // IsOverwritten reports whether the leader that appended a lost entry has replaced it by those of a later term
 // (Raft §5.3).
 func (t *Txn) IsOverwritten(r *Record) bool {
-	isUncommitted := r.IsEntry() && r.IsLost && r.Omission == nil
+	isUncommitted := r.IsEntry() && r.IsLost && r.LeaderWithout == ""
 	return isUncommitted && slices.ContainsFunc(t.Trace, func(v engine.TraceView) bool {
 		isInSameLog := v.EventKind() == engine.TraceAppend && v.Node == r.Node && v.Range == r.Range
 		isOfLaterTerm := v.Payload.Index != 0 && v.Payload.Term > r.Payload.Term
@@ -85,7 +95,7 @@ func (t *Txn) readNewLeader(p *Participant, v *engine.TraceView) {
 	isMidProtocol := (p.Pending != nil && !hasOutlivedCoordinator) || p.IsInDoubt()
 	hadLocks := t.node(old).locks > 0 || p.lockLoss != nil
 	isLoggingOutcome := p.Learned != nil && p.Learned.Record != nil && p.Learned.Record.IsPending()
-	hasLostEntry := t.loseOverwritten(p, v)
+	hasLostEntry := t.loseOverwritten(p, p.noOp, v)
 	isUnfinished := isMidProtocol || hadLocks || isLoggingOutcome || hasLostEntry
 	t.settleEntries(p, v)
 	p.server = v.Node

@@ -21,6 +21,10 @@ type Record struct {
 	// Omission is the event at which a missing rule has exposed the record to loss, or nil. If the rule is to force the
 	// record, the protocol takes it for durable from that event on, and so do IsDurable and DurableAt.
 	Omission *Event
+	// LeaderWithout is the node that has become leader without this committed entry, or "". corruptReplica is the
+	// event at which CORRUPT has damaged the entry on one replica, or nil.
+	LeaderWithout  string
+	corruptReplica *engine.TraceView
 
 	// DurableAt is the event that made the record durable, or showed that it is: a sync, the START record of a
 	// restart, the commit of an entry, or a new leader. LostAt is the event that showed its loss.

@@ -167,6 +167,8 @@ type Participant struct {
 	wasElectedInMove bool
 	// voteForOlderLog has, by candidate, the latest vote that election-restriction would have refused.
 	voteForOlderLog map[string]*Event
+	// raftOmission is the latest step of a replica that another missing rule of Raft has changed.
+	raftOmission *Event
 }
 
 // node is the state of a node.
@@ -193,6 +195,7 @@ func Of(c *engine.Cluster, txn uint64) *Txn {
 			t.replicaStates[Actor{replica.Node, g.Range}] = replica
 		}
 	}
+	t.loseCommitsOfDeposedLeaders()
 	t.Ending = t.findEnding() // the disks of crashed nodes may show more
 	return t
 }

@@ -8,6 +8,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/protocol"
+	"conclave/engine/safety"
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
 	"conclave/util/text/linear"
@@ -403,7 +404,7 @@ func (w *writer) describeAppend(r *txntrace.Record) string {
 	switch {
 	case r.IsUnforced():
 		return "appended " + name + " without forcing it"
-	case r.Omission != nil: // it was committed, and a later leader has lost it
+	case r.LeaderWithout != "": // it was committed, and a later leader has lost it
 		return logged + ", which Raft committed"
 	case w.IsOverwritten(r):
 		return "appended " + name + ", which Raft never committed and has overwritten"
@@ -437,6 +438,8 @@ func (w *writer) recordClause(r *txntrace.Record) *clause {
 			to(r.By).as(essential).barrier()
 	case r.Omission != nil && r.IsLost, r.RecordType() == view.RecordCommit && w.Omissions != nil && r != w.CommitPoint():
 		return says(r.By, logged).as(essential)
+	case r == w.CommitPoint() && w.Omits(safety.CommitQuorum):
+		return says(r.By, logged+" without waiting for a majority of %s (the commit point)", r.Range).as(essential)
 	case r == w.CommitPoint() && w.LateMajority() != nil:
 		return says(r.By, "appended "+r.RecordType()).as(essential)
 	case r == w.CommitPoint() && r.IsEntry():

@@ -241,5 +241,9 @@ func (w *writer) isOnlyPartition(partition *txntrace.Fault) bool {
 
 // describeCorruptLoss words the loss of a corrupt record for the summary.
 func (w *writer) describeCorruptLoss(r *txntrace.Record) string {
+	if r.IsEntry() {
+		return fmt.Sprintf("the %s record of %s was corrupted, and %s became leader of %s without that entry",
+			w.term(r.RecordType()), r.Corruption.Event.Node, r.LeaderWithout, r.Range)
+	}
 	return fmt.Sprintf("the %s record of %s was corrupted, and recovery dropped it", w.term(r.RecordType()), r.Node)
 }

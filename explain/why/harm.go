@@ -36,14 +36,8 @@ func (w *writer) describeDamage() string {
 	kept := txntrace.Writers(end.Committed)
 	damage := w.harm.Damage
 	switch {
-	case damage == txntrace.LostWrites && len(end.Lacking) > 0 && w.Settings.HasReplicas:
-		var ranges []string
-		for _, p := range end.Lacking {
-			ranges = append(ranges, p.Range)
-		}
-		return "committed, but its writes in " + phrase.And(ranges) + " are lost"
 	case damage == txntrace.LostWrites && len(end.Lacking) > 0:
-		return "committed, but its writes" + w.onNodes(end.Lacking) + " are lost"
+		return "committed, but its writes" + w.placeOfWrites(end.Lacking) + " are lost"
 	case damage == txntrace.LostWrites && len(end.Aborted) > 0:
 		return "committed, but aborted" + w.onNodes(end.Aborted) + ", where it had no writes"
 	case damage == txntrace.LostWrites:
@@ -61,6 +55,18 @@ func (w *writer) describeDamage() string {
 		return "committed, but is in doubt" + w.onNodes(end.Uninformed) + ", and " + w.holderOfDecision() + " has no decision to tell"
 	}
 	return w.describeHarmfulAnomaly()
+}
+
+// placeOfWrites returns " on n2 and n3" for some participants, or " in r1 and r2" if their ranges are replicated.
+func (w *writer) placeOfWrites(participants []*txntrace.Participant) string {
+	if !w.Settings.HasReplicas {
+		return w.onNodes(participants)
+	}
+	var ranges []string
+	for _, p := range participants {
+		ranges = append(ranges, p.Range)
+	}
+	return " in " + phrase.And(ranges)
 }
 
 // holderOfDecision returns the node whose log should have the decision.
@@ -129,6 +135,12 @@ func (w *writer) decisiveOmissions() []*txntrace.Event {
 func (w *writer) describeHarmfulStep(e *txntrace.Event) *clause {
 	node := txntrace.Actor{Node: e.Node}
 	source := w.namer.Short(w.harm.Source.ID)
+	for _, r := range w.harm.Source.Records {
+		if r.Omission == e && r.LeaderWithout != "" {
+			return says(txntrace.Actor{Node: r.LeaderWithout}, "became leader of %s without a committed entry of %s",
+				r.Range, source)
+		}
+	}
 	const lost = " was durable, and lost that record in a crash"
 	switch w.harm.Rule {
 	case safety.ForcedPrepare:
@@ -152,9 +164,6 @@ func (w *writer) describeHarmfulStep(e *txntrace.Event) *clause {
 			w.namer.Short(e.Payload.Other))
 	case safety.PrimaryFirst:
 		return says(node, "sent COMMIT to the secondaries of %s before the primary had committed", source)
-	case safety.ElectionRestriction:
-		return says(txntrace.Actor{Node: e.Payload.Node}, "became leader of %s without a committed entry of %s",
-			e.Payload.Group, source)
 	case safety.ReadQuorum:
 		return says(node, "answered a read of %s without confirming that {it|they} still led", source)
 	}
@@ -233,6 +242,12 @@ var refutedWithout = map[safety.Rule][]*rule{
 	},
 	safety.PrimaryFirst:        {rulePrimary, ruleNoDirtyRead, ruleAtomicity},
 	safety.ElectionRestriction: {ruleQuorum, ruleAnchor},
+	safety.OneVote:             {ruleQuorum, ruleAnchor},
+	safety.ForcedVote:          {ruleQuorum, ruleAnchor},
+	safety.ForcedEntry:         {ruleQuorum, ruleAnchor},
+	safety.CommitQuorum:        {ruleQuorum, ruleAnchor, ruleNoQuorum},
+	safety.OwnTermCommit:       {ruleQuorum, ruleAnchor},
+	safety.ConsistencyCheck:    {ruleQuorum, ruleAnchor},
 	safety.ReadQuorum:          {ruleNoQuorumToRead, ruleSnapshot, ruleReadCommitted},
 	safety.CommitWait:          {ruleCommitWait},
 }

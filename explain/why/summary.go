@@ -236,7 +236,7 @@ func (w *writer) summaryOfCorruption() string {
 	if damaged == nil || w.Ending.Commit == nil {
 		return ""
 	}
-	return fmt.Sprintf("%s committed, but its writes%s are lost%s.", w.fullName, w.onNodes(damaged), w.because(origins))
+	return fmt.Sprintf("%s committed, but its writes%s are lost%s.", w.fullName, w.placeOfWrites(damaged), w.because(origins))
 }
 
 // summaryOfWrongHeuristic names the heuristic decisions that contradict the outcome. It returns "" if there are

@@ -8,6 +8,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/protocol"
 	"conclave/engine/protocol/timestamp"
+	"conclave/engine/safety"
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
 	"conclave/explain/verdict"
@@ -72,7 +73,8 @@ func (w *writer) describeCommit(commit *txntrace.Record) string {
 	if reason := w.reasonOfOmission(); reason != "" {
 		return w.fullName + " committed, because " + reason
 	}
-	if outage := find(w.lineage, txntrace.EventNoQuorum); outage != nil && commit.IsEntry() && w.hasEndedBy(outage, commit) {
+	needsQuorum := commit.IsEntry() && !w.Omits(safety.CommitQuorum)
+	if outage := find(w.lineage, txntrace.EventNoQuorum); outage != nil && needsQuorum && w.hasEndedBy(outage, commit) {
 		return fmt.Sprintf("%s committed once a quorum of %s could be reached again", w.fullName, outage.Range)
 	}
 	first, faults := w.briefFaults()
@@ -170,7 +172,7 @@ func (w *writer) describeQuorum(commit *txntrace.Record) string {
 	}
 	absences, ranges := w.Absences()
 	isOnlyVoterDown := len(absences) == 1 && absences[0].Situation.Stage == txntrace.AfterVote // its vote says more
-	if ranges == nil || isOnlyVoterDown {
+	if ranges == nil || isOnlyVoterDown || w.Omits(safety.CommitQuorum) {
 		return ""
 	}
 	c := sentence("the {range|ranges} {whom} still had a quorum")
@@ -185,7 +187,7 @@ func (w *writer) describeEarlierCommit(r *txntrace.Record) string {
 	switch {
 	case r.IsOfAnchor && w.Protocol == protocol.Percolator:
 		return r.Node + " had already committed the primary lock"
-	case r.IsEntry():
+	case r.IsEntry() && !w.Omits(safety.CommitQuorum):
 		return "a majority of " + r.Range + " had already logged " + r.RecordType()
 	}
 	return r.Node + " had already logged " + r.RecordType()
@@ -202,6 +204,8 @@ func (w *writer) reasonForCommit(r *txntrace.Record) string {
 		return "the unsynced " + r.RecordType() + " record survived the crash"
 	case r.IsOfAnchor && w.Protocol == protocol.Percolator:
 		return r.Node + " committed the primary lock"
+	case r.Payload.IsOnePhase && w.Omits(safety.CommitQuorum):
+		return "the leader " + r.Node + " found no conflict, and needs no majority without the rule commit-quorum"
 	case r.Payload.IsOnePhase && r.IsEntry():
 		return "the leader " + r.Node + " found no conflict, and a majority of " + r.Range + " logged COMMITTED"
 	case r.Payload.IsOnePhase:

@@ -125,9 +125,10 @@ var claims = map[string][3]claim{
 		shows(`n1 follower term 5 \[1\] \[2\] \[4\] \[5\]`),
 		shows(`consensus protocol`),
 	},
-	"replace": {shows(`r1 n4 .* r4 n3`), shows(`replica is removed`), shows(`r1 is on .*n2`)},
-	"grow":    {hasGap, shows(`n3 is removed`), shows(`move n\d n7`)},
-	"routes":  {takes("40ms"), shows(`n2 holds the oracle.* 1 `), shows(`\(no rows\)`)},
+	"raft-logs": {shows(`their logs did not match`), shows(`n1 wins term 4`), shows(`SET without one-vote`)},
+	"replace":   {shows(`r1 n4 .* r4 n3`), shows(`replica is removed`), shows(`r1 is on .*n2`)},
+	"grow":      {hasGap, shows(`n3 is removed`), shows(`move n\d n7`)},
+	"routes":    {takes("40ms"), shows(`n2 holds the oracle.* 1 `), shows(`\(no rows\)`)},
 
 	"skew": {
 		shows(`n2 0s 100% 1000\.\d+ 1005\.`), shows(`start_ts @1005\.`),

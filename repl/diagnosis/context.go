@@ -99,6 +99,8 @@ func describeHarmless(t *txntrace.Txn, f *txntrace.Fault, name string) string {
 	switch {
 	case f.PrecedesTxn && (f.End != nil || isUnmetLinkFault):
 		return ""
+	case isLater && commit.IsEntry() && t.Settings.Without.GuardsRaftLog(): // the entry may still be lost
+		return ""
 	case isLater && isCrash && commit.IsEntry():
 		return "When " + node + " crashed later, a majority of the replicas already had the writes of " + name + " (durability)."
 	case isLater && isCrash && hasWrites:

@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/view"
+	"conclave/explain/rafttrace"
 	"conclave/explain/sequence"
 	"conclave/util/draw/cells"
 	"conclave/util/text/phrase"
@@ -193,6 +195,11 @@ func OfRange(trace []engine.TraceView, nodes []string, group string) (diagrams [
 		diagrams = append(diagrams, layOut(chart))
 	}
 	return diagrams
+}
+
+// OfElection builds the diagram of the steps that WHY tells of a range.
+func OfElection(election *rafttrace.Election, g *view.Raft, nodes []string) *Diagram {
+	return layOut(sequence.OfElection(election, g, nodes))
 }
 
 // layOut returns the diagram of a chart, with its long keys fitted.

@@ -28,7 +28,13 @@ func (p *Program) withMissingRule(violation string) string {
 
 // writeUnneededRule qualifies a search that has found no violation although a rule is left out.
 func (r *Report) writeUnneededRule(line func(string, ...any)) {
-	if rule := r.program.missingRule(); rule != safety.Nothing && r.Wrong == "" {
+	rule := r.program.missingRule()
+	switch {
+	case rule == safety.Nothing || r.Wrong != "":
+	case rule == safety.OneVote || rule == safety.ForcedVote:
+		line("This search does not reorder Raft's messages, so it cannot find the two candidates in one term that need the "+
+			"rule %s; this is no proof of safety. HELP %[1]s has such a run.", rule)
+	default:
 		line("This search did not need the rule %s; that is no proof of safety. HELP %[1]s has a run that needs it.", rule)
 	}
 }

@@ -75,3 +75,40 @@ func TestPassWithoutARuleIsNoProof(t *testing.T) {
 		}
 	}
 }
+
+const oneRaftGroup = "CLUSTER NODES 3 REPLICAS 3 RANGES 1\n"
+
+func TestSearchFindsTheHarmOfRaftRules(t *testing.T) {
+	for _, c := range testsize.Sample(t, []struct{ rule, logs string }{
+		{"consistency-check", ""},
+		{"forced-entry", ""},
+		{"own-term-commit", "LOGS 1 2 | 1 | 1 3\n"},
+		{"commit-quorum", ""},
+	}, 2) {
+		t.Run(c.rule, func(t *testing.T) {
+			r := mustExplore(t, oneRaftGroup+"SET without "+c.rule+"\n"+c.logs+"a: PUT k 1\n", Options{Crashes: 2, Drops: 2})
+			if !strings.HasSuffix(r.Wrong, "(without the rule "+c.rule+")") {
+				t.Fatal(r.Text())
+			}
+			if failure := firstFailure(t, r.Script, nil); !strings.Contains(failure, "The rule "+c.rule+" is left out") {
+				t.Errorf("the counterexample ends with %q:\n%s", failure, r.Script)
+			}
+		})
+	}
+}
+
+func TestSearchSaysWhyItCannotFindTwoCandidates(t *testing.T) {
+	for _, rule := range []string{"one-vote", "forced-vote"} {
+		text := mustExplore(t, oneRaftGroup+"SET without "+rule+"\na: PUT k 1\n", Options{}).Text()
+		if !strings.Contains(text, "does not reorder Raft's messages") {
+			t.Errorf("%s: %s", rule, text)
+		}
+	}
+}
+
+func TestPaperRaftIsRefused(t *testing.T) {
+	_, errs := Read("paper.kv", []byte(oneRaftGroup+"SET raft paper\na: PUT k 1\n"))
+	if len(errs) != 1 || !strings.Contains(errs[0].Error(), "grow without bound") {
+		t.Errorf("got %v", errs)
+	}
+}

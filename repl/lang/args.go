@@ -90,6 +90,8 @@ var kindOfName = map[string]*arg{
 	"point": {description: "a crash point (HELP POINTS lists them)", offer: OfferPoint,
 		read: (*cursor).point},
 	"range": {description: "a range (r1, r2, ...)", offer: OfferRange, read: (*cursor).rangeName},
+	"bare range": {description: "a range (r1, r2, ...)", offer: OfferRange, matches: isID('r'),
+		read: (*cursor).rangeName},
 	"under": {description: "a protocol, a mode, an isolation level or a timestamp source",
 		offer: OfferUnder, read: (*cursor).compareConfig},
 	"timer":    {description: "a timer", offer: OfferTimer, read: (*cursor).timer},

@@ -45,11 +45,12 @@ type (
 		HasTxn bool
 		Txn    TxnID
 	}
-	// Diagram is DIAGRAM [txn] [TO file]. File is "" if omitted.
+	// Diagram is DIAGRAM [txn|range] [TO file]. File and Range are "" if omitted.
 	Diagram struct {
 		HasTxn bool
 		Txn    TxnID
 		File   string
+		Range  string `is:"bare range"`
 	}
 	// Timeline is TIMELINE [txn] [TO file]. File is "" if omitted.
 	Timeline struct {

@@ -3,6 +3,7 @@ package lang
 import (
 	"cmp"
 	"math"
+	"slices"
 	"strings"
 
 	"conclave/engine/errcode"
@@ -62,11 +63,29 @@ func parseAlternative(c *cursor) Expectation {
 		if c.oneOf("PASS", "ANOMALY") == "PASS" {
 			return ExpectPass{}
 		}
-		return ExpectAnomaly(c.enum("an anomaly", Anomalies()))
+		return parseAnomaly(c)
 	case foldIn(t.text, Codes()):
 		return ExpectCode(c.take().text)
 	}
 	return ExpectValue(c.take().text)
+}
+
+// parseAnomaly consumes the name of an anomaly. A name of several words may be in quotes.
+func parseAnomaly(c *cursor) Expectation {
+	for _, name := range Anomalies() {
+		words := strings.Fields(name)
+		if c.peek().kind == kQuoted && len(words) > 1 {
+			words = []string{name}
+		}
+		matches := func(t token, word string) bool { return t.isWord() && fold(t.text, word) }
+		if strings.Contains(name, " ") && slices.EqualFunc(c.toks[:min(len(words), len(c.toks))], words, matches) {
+			for range words {
+				c.take()
+			}
+			return ExpectAnomaly(name)
+		}
+	}
+	return ExpectAnomaly(c.enum("an anomaly", Anomalies()))
 }
 
 // isLowerCaseOK reports whether t is the keyword OK, not in capitals.

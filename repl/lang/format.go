@@ -174,7 +174,10 @@ func writeWord(w *writer, e *element, v reflect.Value) {
 	}
 	switch f := v.FieldByIndex(e.field); f.Kind() {
 	case reflect.String:
-		if s := f.String(); e.word != "text" {
+		s := f.String()
+		// The name of an anomaly may have several words, and needs no quotes after HELP.
+		isAnomaly := e.kind.offer == OfferTopic && slices.Contains(Anomalies(), s)
+		if e.word != "text" && !isAnomaly {
 			w.data(s)
 		} else if s != "" {
 			w.emit(s)

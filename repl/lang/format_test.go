@@ -262,6 +262,8 @@ func generateWord(t *rapid.T, e *element) string {
 		return "T" + digits.Draw(t, "transaction")
 	case k == aMessage:
 		return "m" + digits.Draw(t, "message")
+	case k == kindOfName["bare range"]:
+		return "r" + digits.Draw(t, "range")
 	case k.matches != nil:
 		return "n" + digits.Draw(t, "node")
 	case k == aValueOrNil && rapid.Bool().Draw(t, "nil"):

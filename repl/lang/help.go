@@ -65,8 +65,7 @@ func hasTopic(list, word string) bool { return foldIn(hyphenate(word), strings.F
 func findTopic(topics []string, typed string) string {
 	_, value, _ := strings.Cut(typed, "=")
 	for _, word := range []string{typed, value, strings.TrimSuffix(lowered(typed), "s")} {
-		word = hyphenate(word)
-		if i := slices.IndexFunc(topics, func(t string) bool { return fold(t, word) }); i >= 0 {
+		if i := slices.IndexFunc(topics, func(t string) bool { return sameTopic(t, word) }); i >= 0 {
 			return topics[i]
 		}
 	}

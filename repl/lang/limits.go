@@ -49,7 +49,7 @@ func checkAll(s Stmt) string {
 	if r := RowOf(s); len(r.leaves) > 0 {
 		v := reflect.ValueOf(s)
 		for _, e := range r.leaves {
-			if e.kind == aKey && hasRangeClause(s) {
+			if e.kind == aKey && omitsKey(s) {
 				continue
 			}
 			if e.kind != nil && (e.flag == nil || v.FieldByIndex(e.flag).Bool()) {

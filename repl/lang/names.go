@@ -94,6 +94,9 @@ var settings = []Setting{
 		Summary: "the Raft election timeout, randomized between one and two times this value; at " +
 			"least 4 times the maximum latency. With REPLICAS, vote-timeout is at least 6 times " +
 			"this value"},
+	{Name: "raft", Default: "thesis", Values: []string{"thesis", "paper"}, Bound: true,
+		Summary: "paper: no PreVote and no CheckQuorum, as answer keys assume. An isolated node then " +
+			"raises its term, and a leader without a quorum does not step down"},
 	{Name: "leader-lease", Default: "0s", Bound: true,
 		Summary: "how long a new Raft leader waits, so that a leader can serve reads without a " +
 			"quorum for nine tenths of that time; 0s means no leases"},

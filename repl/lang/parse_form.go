@@ -74,6 +74,7 @@ func (c *cursor) parseRows(rows []*Row) Stmt {
 			c.failf(t.pos, "the number of nodes is given twice")
 		}
 	}
+	c.quoteKeyBeforeKeyword()
 	readElement(c, c.row.syntax, v)
 	for _, l := range c.row.leaves {
 		applyDefault(l, v)

@@ -1,7 +1,9 @@
 package lang
 
+import "slices"
+
 // Statements about the replicas of a range. If HasRange is set, Range names it, as in RANGE r1.
-// Otherwise it is the range that holds Key.
+// Otherwise it is the range that holds Key. LEAD and KILL LEADER need neither if there is only one range.
 type (
 	// Replicas is REPLICAS [key | RANGE range].
 	Replicas struct {
@@ -17,7 +19,7 @@ type (
 		HasRange bool
 		Range    string
 	}
-	// Lead is LEAD {key | RANGE range} ON node.
+	// Lead is LEAD [key | RANGE range] ON node.
 	Lead struct {
 		Key      string
 		Node     NodeID `is:"live"`
@@ -33,7 +35,7 @@ type (
 		HasRange bool
 		Range    string
 	}
-	// KillLeader is KILL LEADER {key | RANGE range} [AT point [n]].
+	// KillLeader is KILL LEADER [key | RANGE range] [AT point [n]].
 	KillLeader struct {
 		Key      string
 		Point    string
@@ -64,17 +66,36 @@ func (s Cluster) limits(l *limits) {
 	s.checkNames(l)
 }
 
-// hasRangeClause reports whether st has RANGE in place of a key that it would otherwise require.
-func hasRangeClause(st Stmt) bool {
+// omitsKey reports whether st does without the key that selects its range.
+func omitsKey(st Stmt) bool {
 	switch st := st.(type) {
 	case Lead:
-		return st.HasRange
+		return st.Key == ""
 	case Move:
 		return st.HasRange
 	case KillLeader:
-		return st.HasRange
+		return st.Key == ""
 	}
 	return false
+}
+
+// quoteKeyBeforeKeyword makes a key of the first ON in LEAD ON ON n2, and of the first AT in KILL LEADER AT AT
+// vote.sent. The key is optional, so that word would otherwise be the keyword. A last AT is a key too.
+func (c *cursor) quoteKeyBeforeKeyword() {
+	at, keyword := 0, "ON"
+	switch c.row.Stmt.(type) {
+	case Lead:
+	case KillLeader:
+		at, keyword = 1, "AT"
+	default:
+		return
+	}
+	is := func(i int) bool { return i < len(c.toks) && c.toks[i].kind == kWord && fold(c.toks[i].text, keyword) }
+	isLast := keyword == "AT" && at == len(c.toks)-2 && !c.isCompleting
+	if is(at) && (is(at+1) || isLast) {
+		c.toks = slices.Clone(c.toks)
+		c.toks[at].kind = kQuoted
+	}
 }
 
 // isAtRangeClause reports whether the word RANGE, if it is next, is a keyword. Unless the name of a

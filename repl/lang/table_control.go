@@ -142,9 +142,9 @@ var inspectRows = []Row{
 			"in each node's log. The outcome is committed, aborted, partial (committed on some " +
 			"participants only, so do not retry it), indoubt, active or unknown.",
 		Example: "PUT bob 1; STATUS T1 => COMMITTED"},
-	{Form: "DIAGRAM [txn] [TO file]", Stmt: Diagram{}, Does: Inspects,
+	{Form: "DIAGRAM [txn|range] [TO file]", Stmt: Diagram{}, Does: Inspects,
 		Text: "Draws the messages of a transaction (by default this session's last) as a " +
-			"space-time diagram. TO writes it to a file.",
+			"space-time diagram. For a range, it draws the election that WHY tells. TO writes it to a file.",
 		Example: "PUT bob 1; DIAGRAM; DIAGRAM T1 TO t1.svg"},
 	{Form: "TIMELINE [txn] [TO file]", Stmt: Timeline{}, Does: Inspects,
 		Text: "Draws overlapping transactions side by side: the latest ones, or txn and those " +
@@ -152,7 +152,7 @@ var inspectRows = []Row{
 			"and commits, and the cycle of an anomaly or a deadlock. TO writes it to a .txt or " +
 			".svg file.",
 		Example: "alice: BEGIN; GET bob; carol: PUT bob 1; TIMELINE"},
-	{Form: "WHY [session|txn|node|key]", Stmt: Why{}, Does: Inspects,
+	{Form: "WHY [session|txn|node|key|range]", Stmt: Why{}, Does: Inspects,
 		Text: "Tells step by step why a transaction ended as it did, or what it waits for and what would end " +
 			"the wait. Without an argument or a session prefix, it explains the transaction of the latest " +
 			"statement in any session, or the victim of a PLAY. If that statement was a read outside a " +
@@ -160,7 +160,9 @@ var inspectRows = []Row{
 			"A key stands for the transaction that holds it or last wrote it. For a node, WHY gives its faults, " +
 			"and the transaction that is stuck there, or else its latest. A session stands for its waiting " +
 			"statement, or else its latest transaction. WHY also takes a commit timestamp such as @2, and the name " +
-			"of a prepared transaction or a saga. A name means a session if there is one, then a node, and then a key.",
+			"of a prepared transaction or a saga. For a range such as r1, it tells the last election and the repairs " +
+			"of the logs or, without a leader, who can win. A name means a session if there is one, then a node, " +
+			"a key, and a range.",
 		Example: "alice: BEGIN; LOCK bob; carol: PUT bob 1; WHY carol"},
 	{Form: "SHOW [setting]", Stmt: Show{}, Does: Inspects | Portable,
 		Text:    "Shows all settings, or one. HELP SETTINGS explains them.",
@@ -262,10 +264,17 @@ var clusterRows = []Row{
 		Text: "Splits a range at a key. ON places the new range, which must then be empty, on " +
 			"another node.",
 		Example: "SPLIT m ON n3; RANGES => ROWS 4"},
-	{Form: "LEAD {key | RANGE range} ON node", Stmt: Lead{}, Does: trait.AdminOp | Steps,
+	{Form: "LOGS term ... | ...", Stmt: Logs{}, Does: trait.Configures,
+		Text: "Stages a Raft exercise on a new cluster with one range. Each replica, in node order, gets a log of " +
+			"no-op entries with these terms, and becomes a follower in the highest term. Only the first entry, of " +
+			"term 1, is committed. LOGS prints who can win, and so does WHY r1 after a fault. The clock is then " +
+			"held until LEAD, STEP, RUN, ADVANCE, a read or a write. It refuses falling terms and logs against Log " +
+			"Matching, but not all logs that cannot occur.",
+		Example: "CLUSTER NODES 3 REPLICAS 3 RANGES 1; LOGS 1 2 2 | 1 3 | 1\nLEAD ON n1; WHY r1"},
+	{Form: "LEAD [key | RANGE range] ON node", Stmt: Lead{}, Does: trait.AdminOp | Steps,
 		Text: "Transfers leadership of the key's range to the replica on that node. Locks held at " +
 			"the old leader are lost. If the node cannot reach a leader, its replica starts an " +
-			"election immediately.",
+			"election immediately. With one range, no key is needed.",
 		Example: "CLUSTER REPLICAS 3; LEAD bob ON n2; RANGES"},
 	{Form: "MOVE {key | RANGE range} [FROM node] TO node", Stmt: Move{}, Does: trait.AdminOp | Steps,
 		Text: "Moves a replica of the key's range to a node that has none, while transactions " +

@@ -122,8 +122,8 @@ var faultRows = []Row{
 			"crash are still delivered. Here and elsewhere, n2 can be written 2, node 2, node2 or " +
 			"node-2, unless that means a count or a session.",
 		Example: "KILL n3 AT vote.sent; BEGIN; PUT bob 1; PUT zoe 2; COMMIT; NODES"},
-	{Form: "KILL LEADER {key | RANGE range} [AT point [n]]", Stmt: KillLeader{}, Does: Steps,
-		Text:    "Crashes the node that is currently the leader of the key's range.",
+	{Form: "KILL LEADER [key | RANGE range] [AT point [n]]", Stmt: KillLeader{}, Does: Steps,
+		Text:    "Crashes the node that is currently the leader of the key's range, or of the only range.",
 		Example: "CLUSTER REPLICAS 3; PUT zoe 1; KILL LEADER zoe; GET zoe => 1"},
 	{Form: "KILL CLEAR", Stmt: KillClear{},
 		Text:    "Disarms all crash points.",

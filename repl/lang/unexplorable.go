@@ -21,6 +21,9 @@ func WhyUnexplorable(st Stmt) string {
 	case set.Name == "timestamps" && set.Word != timestamp.Oracle.String():
 		return "EXPLORE needs the timestamp oracle: it keeps only the order of timestamps, and " +
 			"timestamps " + set.Word + " depends on their values"
+	case set.Name == "raft" && set.Word == "paper":
+		return "EXPLORE cannot model raft paper: without PreVote the terms grow without bound, so the " +
+			"search would not end. Use SET raft thesis"
 	case set.Name == "leader-lease" && set.Min.D != 0:
 		return "EXPLORE cannot model leader leases, because its states contain no time"
 	}

@@ -149,7 +149,9 @@ func (sr scheduleRunner) Check(st lang.Check) linear.Pieces {
 			arrows = append(arrows, edge.Format(sr.s.Owner))
 			edges = append(edges, linear.Edge(sr.s.Owner(edge.From), sr.s.Owner(edge.To), edge.Label))
 		}
-		if arrows == nil { // an anomaly of one transaction
+		if a.Raft != nil {
+			arrows, edges = a.Cycle, a.Words
+		} else if arrows == nil { // an anomaly of one transaction
 			arrows = []string{sr.s.Owner(a.Txns[0])}
 			edges = arrows
 		}

@@ -71,7 +71,7 @@ func bindings() []binding {
 		// The cluster and its settings.
 		on(handleCluster), on(handleReset), on(handleSet), on(handleShow), on(handleLatency),
 		onAdmin((*adm).Split), onAdmin((*adm).Checkpoint),
-		onAdminOp((*adm).Lead), onAdminOp((*adm).Move),
+		onAdminOp((*adm).Lead), onAdminOp((*adm).Move), onAdmin((*adm).Logs),
 		on(handleAddNode), onAdminOp((*adm).Rebalance), onAdminOp((*adm).RemoveNode),
 		onAdmin((*adm).Place), onInspect((*ins).Routes),
 

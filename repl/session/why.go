@@ -7,8 +7,10 @@ import (
 	"strings"
 
 	"conclave/engine/errcode"
+	"conclave/explain/rafttrace"
 	"conclave/explain/txnname"
 	"conclave/explain/txntrace"
+	"conclave/explain/why"
 	"conclave/repl/diagnosis"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -17,7 +19,7 @@ import (
 	"conclave/util/text/phrase"
 )
 
-// handleWhy explains a session, a saga, a service or a transaction.
+// handleWhy explains a session, a saga, a service, a transaction or a range.
 func handleWhy(s *Sessions, call *callState, st lang.Why) *Error {
 	r := &call.Result
 	if st.HasTxn {
@@ -47,8 +49,7 @@ func handleWhy(s *Sessions, call *callState, st lang.Why) *Error {
 	txn, relation := inspect.TxnAt(s.cluster, name)
 	if txn == 0 {
 		if named, isRange := findRange(s.cluster, name); isRange {
-			return errs.New(errcode.NoSuchSession, "%s is a range, not a session.", named.Range).
-				Advise("RANGES and RAFT RANGE %s show its state.", named.Range)
+			return explainRange(s, r, named.Range)
 		}
 		return errs.New(errcode.NoSuchSession, "there is no session %s, and no transaction is known to have used "+
 			"a node or written a key of that name.", phrase.Cut(lang.Quote(name), 60)).
@@ -56,6 +57,23 @@ func handleWhy(s *Sessions, call *callState, st lang.Why) *Error {
 	}
 	call.Note(txnname.Namer(s.txnName).Full(txn) + " " + relation)
 	return explainTxn(s, r, txn)
+}
+
+// explainRange explains the Raft group of a range.
+func explainRange(s *Sessions, r *Result, name string) *Error {
+	g := rafttrace.Group(s.cluster, name)
+	if g == nil {
+		return errs.New(errcode.NoSuchSession, "%s is a range without replicas, so it has no election to explain.", name).
+			Advise("RANGES and RAFT RANGE %s show its state.", name)
+	}
+	account := why.OfRange(s.cluster, g)
+	r.Subject = name
+	r.Text = account.Text()
+	r.Account = &result.Account{Summary: account.Summary, Rule: account.Rule}
+	for _, step := range account.Steps {
+		r.Account.Steps = append(r.Account.Steps, step.Text)
+	}
+	return nil
 }
 
 // explainID explains WHY T2. That means the session T2 first, and then the transaction with that ID.

@@ -75,7 +75,7 @@ func (f *facts) isLogged(record *event) bool {
 	if later.before(leader).named(view.PointEntryCommitted).ofTxn(f.txn).where(hasIndex).exist() {
 		return true
 	}
-	noOp := f.shared.appends(view.RecordNoOp).in(record.Range).on(leader.Node).before(leader).last()
+	noOp := f.noOpOf(leader)
 	return leader != noEvent && f.replicasOf(record).on(leader.Node).exist() && noOp.Payload.Index > record.Payload.Index
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/protocol"
+	"conclave/engine/safety"
 	"conclave/engine/view"
 )
 
@@ -41,7 +42,10 @@ var endingForms = []form{
 		return c.shared.named("recover", "heal", "partition").after(c.own.first()).provided(isEntry(c.commitPoint())).asFact()
 	}},
 	{"had already logged $word", func(c *claim) events {
-		return c.appended().where(func(v *event) bool { return v == c.commitPoint() && c.isLogged(v) && !isEntry(v) })
+		return c.appended().where(func(v *event) bool {
+			needsMajority := isEntry(v) && v.Settings.Without != safety.CommitQuorum
+			return v == c.commitPoint() && c.isLogged(v) && !needsMajority
+		})
 	}},
 	{"a majority of $range (had already )?logged $word", func(c *claim) events {
 		commit := c.commitPoint()

@@ -49,6 +49,9 @@ var omissionForms = []form{
 	{"a missing vote counts as yes without the rule all-votes", func(c *claim) events {
 		return c.own.of(engine.TraceOmission).saying(safety.AllVotes.String()).asFact()
 	}},
+	{"needs no majority without the rule commit-quorum", func(c *claim) events {
+		return fact(c.cluster.Tooling().Without() == safety.CommitQuorum)
+	}},
 	{"a blocked site commits without the rule wait-before-commit", func(c *claim) events {
 		return c.own.of(engine.TraceOmission).saying(safety.WaitBeforeCommit.String()).before(c.commitPoint()).asFact()
 	}},
@@ -155,13 +158,22 @@ func (f *facts) crashThatLost(record *event) *event {
 
 // isOverwrittenCommit reports whether a leader has begun to serve without an entry that was committed.
 func (f *facts) isOverwrittenCommit(entry *event) bool {
-	if entry.Settings.Without != safety.ElectionRestriction || !isEntry(entry) || !f.isLogged(entry) {
+	if !entry.Settings.Without.GuardsRaftLog() || !isEntry(entry) || !f.isLogged(entry) {
 		return false
 	}
-	return electionsOf(f.shared, entry.Range).after(entry).where(func(ready *event) bool {
-		noOp := f.shared.appends(view.RecordNoOp).in(entry.Range).on(ready.Node).before(ready).last()
+	return electionsOf(f.shared, entry.Range).where(func(ready *event) bool {
+		noOp := f.noOpOf(ready)
 		return noOp.Payload.Term > entry.Payload.Term && noOp.Payload.Index <= entry.Payload.Index
 	}).exist()
+}
+
+// noOpOf returns the no-op of a leader that is ready to serve, or the omission that takes its place.
+func (f *facts) noOpOf(ready *event) *event {
+	earlier, group := f.shared.on(ready.Node).before(ready), ready.Payload.Group
+	if ready.Settings.Without == safety.OwnTermCommit {
+		return earlier.of(engine.TraceOmission).where(func(v *event) bool { return v.Payload.Group == group }).last()
+	}
+	return earlier.appends(view.RecordNoOp).in(group).last()
 }
 
 // hasDecision reports whether a coordinator or an anchor has a COMMIT record.

@@ -226,7 +226,7 @@ var recordForms = []form{
 			}).exist()
 		})
 	}},
-	{`(on a majority of $range )?\(the commit point\)`, func(c *claim) events {
+	{`((on|without waiting for) a majority of $range )?\(the commit point\)`, func(c *claim) events {
 		return c.previous.where(func(v *event) bool { return v == c.commitPoint() && c.has("range") == isEntry(v) }).
 			where(c.isLogged).by(actor{rng: c.args["range"]})
 	}},

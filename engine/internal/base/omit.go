@@ -27,9 +27,11 @@ func (s *Settings) canOmit(r safety.Rule, id Protocol) bool {
 }
 
 // UnforcingRule returns the rule that is left out if it is to force a record, and otherwise
-// safety.Nothing. Replicated ranges keep those rules.
+// safety.Nothing. Replicated ranges have their own such rules, and keep the commit protocol's.
 func (s *Settings) UnforcingRule() safety.Rule {
-	if r := s.Omitted(); r.IsOfForcedWrite() && !s.Replicated {
+	r := s.Omitted()
+	isOfRaft := r == safety.ForcedVote || r == safety.ForcedEntry
+	if (r.IsOfForcedWrite() && !s.Replicated) || (isOfRaft && s.Replicated) {
 		return r
 	}
 	return safety.Nothing

@@ -19,6 +19,7 @@ type Settings struct {
 	KeepVersions    bool // disable garbage collection of versions (G1)
 	NoCheckpoint    bool // disable checkpoints of large logs (G3)
 	Replicated      bool // ranges have several replicas; fixed when the cluster is created
+	PaperRaft       bool // Raft has neither PreVote nor CheckQuorum (Q4)
 
 	Sync                   Time
 	LatencyMin, LatencyMax Time

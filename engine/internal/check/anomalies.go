@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine/cycles"
+	"conclave/engine/view"
 )
 
 // The names of anomalies.
@@ -43,6 +44,10 @@ type Anomaly struct {
 	// CommonName is "stale read" or "causal reverse" for such a cycle of a strict level, "write skew"
 	// or "non-repeatable read" for such a cycle through a scan without a phantom, or "".
 	CommonName string `json:"-"`
+
+	// Raft is Cycle as data for a violation of one of Raft's properties, which a cluster finds
+	// without its history. It is nil for any other anomaly.
+	Raft *view.RaftViolation `json:"-"`
 
 	mayHaveOthers bool
 }

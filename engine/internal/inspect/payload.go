@@ -116,6 +116,8 @@ func omissionPayload(f *base.Facts) view.Payload {
 		return view.Payload{Key: f.Key, Other: base.SplitTxns(f.Who)[0], Version: f.TS}
 	case safety.ElectionRestriction:
 		return view.Payload{Group: f.Who, Node: f.Value, Term: f.Count}
+	case safety.OwnTermCommit:
+		return view.Payload{Group: f.Who, Term: f.Count, Index: f.TS}
 	}
 	return view.Payload{Group: f.Who}
 }

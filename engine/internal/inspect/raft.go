@@ -68,6 +68,8 @@ func (b *raftViewer) view(d *ranges.Descriptor) view.Raft {
 		Election: view.Duration(timeout), Heartbeat: view.Duration(raft.HeartbeatInterval(timeout)),
 	}
 	v.LeaderLease = view.Duration(w.Shared.Settings.LeaderLease)
+	_, _, v.FirstTerm = b.group.FirstConfig()
+	v.Violations = violationsOf(w, b.group)
 	b.leader = w.Leader(d.ID)
 	v.Leader = optionalName(w.Shared.Names, b.leader)
 	members := slices.Sorted(slices.Values(b.group.Members.All()))
@@ -101,6 +103,7 @@ func (b *raftViewer) replica(n base.NodeID) view.RaftReplica {
 	summary := replicaView(b.sched, id, n)
 	v := view.RaftReplica{
 		Node: summary.Node, Role: summary.Role, Term: summary.Term, Commit: summary.Committed,
+		IsLearner: !b.group.Members.IsVoter(n),
 	}
 	b.fillLog(&v, w.ReplicaLog(id, n), summary.Last)
 	if v.Role == view.RoleDown {
@@ -149,7 +152,11 @@ func (b *raftViewer) fillLog(v *view.RaftReplica, log raft.Log, last uint64) {
 	v.Snapshot = min(log.Snapshot, last)
 	v.FirstIndex = max(v.Snapshot, last-min(last, b.limit)+1)
 	for i := v.FirstIndex; i <= last; i++ {
-		id := raft.EntryID{Term: b.group.TermAt(i), Index: i} // a compacted entry is committed
+		// A compacted entry is committed. The group may have replaced it by a later one (rule Z3).
+		id := raft.EntryID{Term: min(b.group.TermAt(i), log.Compacted.Term), Index: i}
+		if i == log.Compacted.Index {
+			id = log.Compacted
+		}
 		rec := b.records[id]
 		if i > log.Compacted.Index {
 			e := log.Entries[i-log.Compacted.Index-1]

@@ -75,8 +75,11 @@ func groupView(sched *scheduler.Scheduler, d *ranges.Descriptor) view.Group {
 	g := sched.World.Group(d.ID)
 	v := view.Group{
 		Range: d.ID.String(), From: d.Span.Lo, To: d.Span.Hi, Leader: sched.World.Name(d.Node),
-		Term:   g.Term(),
-		Serves: sched.World.Serving(d.ID) != nil, Committed: g.CommitIndex, Diverged: g.Divergence,
+		Serves: sched.World.Serving(d.ID) != nil, Committed: g.CommitIndex,
+		Diverged: divergenceOf(sched.World, g),
+	}
+	if term := sched.World.LeaderTerm(d.ID); term != 0 {
+		v.Term = max(g.Term(), term) // a leader may have no entry of its own (Z3)
 	}
 	if m := &g.Members; m.To != 0 {
 		v.MovesFrom, v.MovesTo = sched.World.Name(m.From), sched.World.Name(m.To)

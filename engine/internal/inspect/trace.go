@@ -59,7 +59,7 @@ func traceView(e *effect.Event) view.Trace {
 	case e.Record != nil:
 		v.RawWord = wal.Inner(e.Record).Type().String()
 		v.Forced = wal.IsForced(e.Record)
-		if !e.Settings.HasReplicas {
+		if e.Settings.HasReplicas == e.Settings.Without.GuardsRaftLog() { // the rule applies
 			v.Forced = wal.IsForcedWithout(e.Settings.Without, e.Record)
 		}
 	case e.What == effect.Answered:

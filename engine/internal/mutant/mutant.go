@@ -56,10 +56,10 @@ const (
 	OutboxHoldsOwnStepOnly         ID = 22
 	LostLockIgnored                ID = 23
 	OnePhaseTSFromCoordinator      ID = 24
-	VoteBeforeSync                 ID = 25
-	VoteTwice                      ID = 26
+	VoteBeforeSync                 ID = ID(safety.ForcedVote)
+	VoteTwice                      ID = ID(safety.OneVote)
 	VoteIgnoresLog                 ID = ID(safety.ElectionRestriction)
-	CommitPriorTerm                ID = 28
+	CommitPriorTerm                ID = ID(safety.OwnTermCommit)
 	ServeBeforeNoOp                ID = 29
 	ReadWithoutQuorum              ID = ID(safety.ReadQuorum)
 	DeposedLeaderKeepsState        ID = 31
@@ -68,6 +68,9 @@ const (
 	AnchorAbortNotLogged           ID = 34
 	LateDecideAccepted             ID = 35
 	SnapshotOmitsTxns              ID = 36
+	EntryNotForced                 ID = ID(safety.ForcedEntry)
+	CommitWithoutQuorum            ID = ID(safety.CommitQuorum)
+	PrevLogTermIgnored             ID = ID(safety.ConsistencyCheck)
 	PrecommitBeforeVotes           ID = 40
 	TerminationSkipsPrecommit      ID = 41
 	RecoveredParticipantTerminates ID = 42
@@ -158,6 +161,9 @@ var descriptions = [...]string{
 	AnchorAbortNotLogged:      "the anchor range reports abort without an ABORTED entry (Q8)",
 	LateDecideAccepted:        "a late DECIDE is accepted (Q8)",
 	SnapshotOmitsTxns:         "a snapshot omits the transaction table (Q10)",
+	EntryNotForced:            "a Raft entry is acknowledged before it is synced (Q2)",
+	CommitWithoutQuorum:       "a leader commits an entry without a quorum (Q2)",
+	PrevLogTermIgnored:        "a follower ignores the term of the preceding entry (Q3)",
 
 	PrecommitBeforeVotes: "PRECOMMIT is sent before the last vote (H2)",
 	TerminationSkipsPrecommit: "the backup coordinator commits without " +

@@ -104,8 +104,9 @@ func (n *Node) appendRecord(h *host, e *effect.Effect) (ok bool) {
 	n.world.noteAppended(n, h, e.Record)
 	record := h.lastRecord()
 	record.unforced = unforcedAbort(e.Record)
-	if wal.IsForcedBy(n.world.Shared.Settings.UnforcingRule(), e.Record) {
-		record.withoutForce = e.Record.TxnID()
+	record.skipsSync = wal.IsForcedBy(n.world.Shared.Settings.UnforcingRule(), e.Record)
+	if record.skipsSync && h.replica == nil {
+		record.skippedTxn = e.Record.TxnID()
 	}
 	if n.files != nil {
 		record.visible = visibilityOf(e.Record, n.world.Shared.Settings)

@@ -24,8 +24,10 @@ type unsyncedRecord struct {
 	position uint64
 	visible  visibility // set only with real files (early_reply.go)
 	unforced base.TxnID // the transaction of an ABORTED record that is not forced, or 0
-	// withoutForce is the transaction of a record that only the missing rule would force, or 0.
-	withoutForce base.TxnID
+	// skipsSync is set if only the missing rule would force the record. skippedTxn is then its
+	// transaction, unless it is a Raft entry.
+	skipsSync  bool
+	skippedTxn base.TxnID
 }
 
 // lastRecord describes the record that h has just appended.

@@ -22,6 +22,20 @@ var (
 	})
 )
 
+// encodeGroups adds what decides whether the groups report a violation of Raft's properties. In a
+// correct run that follows from the replicas.
+func (w *World) encodeGroups(c *codec.Canonicalizer) {
+	mayViolate := w.Shared.Settings.Omitted().GuardsRaftLog()
+	for _, g := range w.groups.byRange {
+		if g != nil && (mayViolate || g.Violations != nil) {
+			c.AddRaw(func(b []byte) []byte {
+				b = codec.AppendUint(b, uint64(len(g.Violations)))
+				return codec.AppendUint(codec.AppendUint(b, g.CommitIndex), g.Term())
+			})
+		}
+	}
+}
+
 // encodeReplicas adds the Raft replicas of a running node to c.
 func (n *Node) encodeReplicas(c *codec.Canonicalizer) {
 	for _, h := range n.replicas {

@@ -48,6 +48,7 @@ func (w *World) EncodeState(
 		c.AddPart(unfinishedFormat, w.Shared.Oracle.AppendUnfinished)
 	}
 	w.encodeCommitStamps(c)
+	w.encodeGroups(c)
 	c.AddRaw(w.Shared.Directory.AppendState)
 	c.AddRaw(w.Sim.AppendFaults)
 	for _, n := range w.Nodes[1:] {

@@ -109,6 +109,42 @@ func (gs *groups) Group(id base.RangeID) *replication.Group {
 	return nil
 }
 
+// LeaderTerm returns the term of the latest leader that has served a group, or 0 if none has since
+// LOGS.
+func (gs *groups) LeaderTerm(id base.RangeID) uint64 { return gs.byRange[id].leaderTerm }
+
+// ViolatedGroups returns the groups that have violated one of Raft's properties.
+func (gs *groups) ViolatedGroups() (violated []*replication.Group) {
+	for _, g := range gs.byRange {
+		if g != nil && g.Violations != nil {
+			violated = append(violated, g.Group)
+		}
+	}
+	return violated
+}
+
+// StageLogs gives each voter of a group, in node order, a log of no-op entries with the given
+// terms, and holds the clock. The voters must be up, and the group must be idle and have no data.
+func (gs *groups) StageLogs(id base.RangeID, logs [][]uint64) {
+	w, g := gs.world, gs.byRange[id]
+	// The logs are durable at once, so that no crash can lose a part of them.
+	settings := w.Shared.Settings
+	defer func(sync base.Time) { settings.Sync = sync }(settings.Sync)
+	settings.Sync = 0
+
+	term := slices.Max(slices.Concat(logs...))
+	g.Stage()
+	g.leaderTerm = 0
+	g.highestTerm = term
+	g.campaigns = campaigns{}
+	for i, n := range slices.Sorted(slices.Values(g.Members.Voters)) {
+		h := g.hosts[n]
+		h.deferStep(func(l *effect.List) { h.replica.Stage(logs[i], term, l) })
+	}
+	w.exec.runDeferred()
+	w.IsClockHeld = true
+}
+
 // Replica returns the replica of group id on node at, and its status. The replica is nil if the
 // node has none or is down; the status is then the last one before the crash.
 func (gs *groups) Replica(id base.RangeID, at base.NodeID) (*replication.Replica, raft.Status) {
@@ -301,6 +337,9 @@ func (gs *groups) TopologyChanged() {
 // FaultsChanged makes every leader react to a link that drops messages (rule Q4), and to a change
 // in the state of a disk (rule Q13).
 func (gs *groups) FaultsChanged() {
+	if gs.world.Shared.Settings.PaperRaft { // the followers react too
+		gs.notifyAll()
+	}
 	for _, n := range gs.world.Nodes[1:] {
 		for _, h := range n.replicas {
 			if r := h.replica.Raft; r.IsLeader() {

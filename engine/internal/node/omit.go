@@ -16,7 +16,7 @@ import (
 // canSkipSync reports whether the only records that await a sync are those that the missing rule
 // would force.
 func (n *Node) canSkipSync() bool {
-	needsSync := func(r unsyncedRecord) bool { return r.withoutForce == 0 }
+	needsSync := func(r unsyncedRecord) bool { return !r.skipsSync }
 	isIdle := !n.syncing && !n.checkpoint.unsynced
 	return isIdle && len(n.unsynced) > 0 && !slices.ContainsFunc(n.unsynced, needsSync)
 }
@@ -27,7 +27,10 @@ func (n *Node) skipSync() {
 	facts := base.Facts{Status: n.world.Shared.Settings.UnforcingRule().String()}
 	for _, r := range n.unsynced {
 		facts.Count = uint64(r.lsn)
-		n.world.trace(n.ID, effect.RuleOmitted, r.withoutForce, &facts)
+		if replica := r.host.replica; replica != nil {
+			facts.Who = replica.Raft.Range.String()
+		}
+		n.world.trace(n.ID, effect.RuleOmitted, r.skippedTxn, &facts)
 	}
 	n.notifyDurable(n.log.LastLSN())
 }

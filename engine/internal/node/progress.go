@@ -28,7 +28,7 @@ func (w *World) LongestElection(n base.NodeID) base.Time {
 	return w.Shared.Clocks.Duration(n, 2*settings.ElectionTimeout+settings.LeaseWait())
 }
 
-// campaigns is a series of PreVote rounds of a range without a leader. Each has begun within
+// campaigns is a series of elections of a range without a leader. Each has begun within
 // `vote-timeout` of the one before.
 type campaigns struct {
 	count  int
@@ -38,9 +38,10 @@ type campaigns struct {
 // minEndlessCampaigns is the length of a series from which elections count as failing.
 const minEndlessCampaigns = 3
 
-// noteCampaign records that a replica of g has begun a PreVote round.
+// noteCampaign records that a replica of g has begun an election.
 func (gs *groups) noteCampaign(g *group) {
 	w := gs.world
+	w.IsClockHeld = false
 	// A follower behind a slow link campaigns too, but does not disturb the leader (rule Q4).
 	if w.routes.lookup(g.Range) != nil {
 		return

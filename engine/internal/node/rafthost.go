@@ -36,6 +36,12 @@ func (rh raftHost) IsDropping(n base.NodeID) bool {
 	return rh.node.world.isDropping(rh.node.ID, n)
 }
 
+func (rh raftHost) IsDroppingTo(n base.NodeID) bool {
+	return rh.node.world.Sim.IsDropping(rh.node.ID, n)
+}
+
+func (rh raftHost) IsPaperRaft() bool { return rh.node.world.Shared.Settings.PaperRaft }
+
 func (rh raftHost) HasHealthyDisk(n base.NodeID) bool {
 	return rh.node.world.Nodes[n].disk.Mode() == sim.DiskOK
 }
@@ -55,14 +61,17 @@ func (rh raftHost) ReplicaOf(id base.RangeID) *replication.Replica {
 	return rh.node.replicaOf(id).replica
 }
 
-// GroupChanged also notifies the coordinators of a new term, so that they wait for the election
-// (rule Q9).
+// GroupChanged also reports a new leader to the group, and notifies the coordinators of a new term,
+// so that they wait for the election (rule Q9).
 func (rh raftHost) GroupChanged() {
 	w, g := rh.node.world, rh.group
 	w.groups.notify(g)
 	status := rh.replica.Raft.Status()
-	if status.Role == raft.PreCandidate {
+	switch {
+	case status.Role == raft.PreCandidate, status.Role == raft.Candidate && rh.IsPaperRaft():
 		w.groups.noteCampaign(g)
+	case status.Role == raft.Leader:
+		g.RecordLeader(rh.replica.Raft)
 	}
 	if status.Term > g.highestTerm {
 		g.highestTerm = status.Term

@@ -25,6 +25,10 @@ type World struct {
 	Recorder       *trace.Recorder // nil if the trace is not recorded
 	pausedRecorder *trace.Recorder // holds the Recorder during PauseTrace
 
+	// IsClockHeld is set from LOGS until an election begins or the user lets time pass. It tells a
+	// caller that runs the timers by itself, such as the dashboard, to leave them alone.
+	IsClockHeld bool
+
 	Counters Counters
 	Services Services
 	// DecisionLog is nil unless CHECK or INVARIANT needs it.

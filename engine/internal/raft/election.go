@@ -6,23 +6,31 @@ import (
 	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
-	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/wal"
 	"conclave/engine/safety"
 	"conclave/engine/view"
 )
 
 // PreCampaign starts the PreVote phase of an election: the replica asks whether it could win,
-// without incrementing its term (Ongaro's thesis §9.6; rule Q4 in protocol.md). Leaders and
-// non-voters ignore the call. As everywhere in this package, messages and timers are appended to
-// out as effects, which the caller performs.
-func (r *Raft) PreCampaign(out *effect.List) {
+// without incrementing its term (Ongaro's thesis §9.6; rule Q4 in protocol.md). The paper's Raft
+// skips that phase. Leaders and non-voters ignore the call. As everywhere in this package, messages
+// and timers are appended to out as effects, which the caller performs.
+func (r *Raft) PreCampaign(out *effect.List) { r.startElection("", out) }
+
+// startElection is PreCampaign, with the Reason of its trace event.
+func (r *Raft) startElection(reason string, out *effect.List) {
 	if r.role == Leader || !r.members.IsVoter(r.Node) {
 		return
 	}
-	r.trace(effect.Campaigned, out)
+	if out.Tracing {
+		out.Trace(effect.Campaigned, 0, base.Facts{Who: r.Range.String(), Count: r.term, Why: reason})
+	}
 	// A crash point, where a script can crash or pause the node. 0 means no transaction.
 	out.Point(crashpoint.ElectionStarted, 0)
+	if r.net.IsPaperRaft() {
+		r.campaign(out)
+		return
+	}
 	r.requestVotes(PreCandidate, r.term+1, out)
 }
 
@@ -77,10 +85,13 @@ func (r *Raft) handleRequestVote(m *RequestVote, out *effect.List) {
 		reply.Reason = view.ReasonHasLeader
 	case m.PreVote:
 		reply.Granted, reply.Term = true, m.Term
-	case votedForOther && !mutant.Active(mutant.VoteTwice):
+	case votedForOther && !out.Settings.Omits(safety.OneVote):
 		reply.Reason = view.ReasonAlreadyVoted
 	default:
 		reply.Granted = true
+		if votedForOther {
+			r.traceOmission(safety.OneVote, out)
+		}
 		if r.votedFor != m.From && m.LastLog.less(r.LastLog()) {
 			r.traceVoteForOlderLog(m, out)
 		}
@@ -130,6 +141,10 @@ func (r *Raft) becomeLeader(out *effect.List) {
 	r.net.GroupChanged()
 	r.trace(effect.Elected, out)
 	out.Point(crashpoint.ElectionWon, 0)
+	if out.Settings.Without == safety.OwnTermCommit {
+		r.leadWithoutNoOp(out)
+		return
+	}
 	r.Propose(&wal.NoOp{}, out)
 }
 

@@ -6,7 +6,6 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/slab"
-	"conclave/engine/safety"
 )
 
 // followerState is the volatile state of a follower. It is reset when the term changes.
@@ -49,12 +48,13 @@ func (r *Raft) handleAppendEntries(m *AppendEntries, out *effect.List) {
 	}
 	f := &r.followerState
 	f.readRound, f.leaderCommit = max(f.readRound, m.ReadRound), max(f.leaderCommit, m.LeaderCommit)
-	if out.Settings.Without == safety.ElectionRestriction && r.requestSnapshotIfDiverged(m, out) {
+	if out.Settings.Without.GuardsRaftLog() && r.requestSnapshotIfDiverged(m, out) {
 		return
 	}
 	// An uninitialized replica has no state yet and needs a snapshot. Committed entries always
 	// match the leader's, and may have been compacted, so they are not compared.
-	if r.IsUninitialized() || m.PrevLog.Index > r.commit && !r.HasEntry(m.PrevLog) {
+	isMismatch := m.PrevLog.Index > r.commit && !r.HasEntry(m.PrevLog)
+	if r.IsUninitialized() || (isMismatch && !r.skipsConsistencyCheck(m, out)) {
 		r.rejectAppend(m, out)
 		return
 	}

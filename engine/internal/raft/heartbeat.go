@@ -3,6 +3,7 @@ package raft
 import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
+	"conclave/engine/view"
 )
 
 // A leader heartbeats three times per election timeout. Almost every heartbeat only resets a timer,
@@ -16,6 +17,9 @@ import (
 // quorum steps down. If it still has one, nothing is simulated: the PreVote of a follower that does
 // not hear from it would fail.
 //
+// The paper's Raft has no PreVote, so there a follower that does not hear from its leader deposes
+// it. The heartbeats on a dropping link are therefore simulated, and the follower's timer runs.
+//
 // This affects when a replica acts, never safety: elections, commits and reads count only real
 // messages.
 
@@ -28,6 +32,10 @@ type Network interface {
 	Reachable(n base.NodeID) (peer *Raft, reachable bool)
 	// IsDropping reports whether the next message to node n, or the next one from it, will be lost.
 	IsDropping(n base.NodeID) bool
+	// IsDroppingTo reports whether the next message to node n will be lost.
+	IsDroppingTo(n base.NodeID) bool
+	// IsPaperRaft reports whether PreVote and CheckQuorum are off (rule Q4).
+	IsPaperRaft() bool
 	// HasHealthyDisk reports whether the disk of node n is neither full nor failing.
 	HasHealthyDisk(n base.NodeID) bool
 	// GroupChanged arranges for UpdateTimer to be called on every replica of the group after the
@@ -61,7 +69,7 @@ func (r *Raft) UpdateTimer(out *effect.List) {
 		for i := range r.leaderState.peers {
 			r.refreshLiveness(&r.leaderState.peers[i])
 		}
-	case !r.members.IsVoter(r.Node), r.hasLiveLeader(), r.dormant && !r.quorumReachable():
+	case !r.members.IsVoter(r.Node), r.hasLiveLeader(), r.dormant && r.awaitsQuorum():
 		out.StopTimer(&r.timer)
 	case len(r.members.Voters) == 1 && r.role == Follower: // a single voter need not wait
 		r.PreCampaign(out)
@@ -105,14 +113,18 @@ func (r *Raft) HandleTimeout(out *effect.List) {
 		r.tickHeartbeat(out)
 	// The leader's heartbeats would have reset the timer, so there is no election.
 	case r.hasLiveLeader():
-	// A candidate that cannot reach a quorum stops campaigning until one is reachable again.
-	case r.role != Follower && !r.quorumReachable():
+	case r.role != Follower && r.awaitsQuorum():
 		r.becomeFollower(0, out)
 		r.dormant = true
 	default:
-		r.PreCampaign(out)
+		r.startElection(view.ReasonTimeout, out)
 	}
 }
+
+// awaitsQuorum reports whether a replica whose election has failed stops campaigning until a quorum
+// is reachable again. Its PreVotes would change nothing. In the paper's Raft it goes on, because
+// each election raises its term.
+func (r *Raft) awaitsQuorum() bool { return !r.net.IsPaperRaft() && !r.quorumReachable() }
 
 func (r *Raft) resetElectionTimer(out *effect.List) {
 	out.SetTimer(&r.timer, TimerKind, uint64(r.Range), r.net.ElectionTimeout(), effect.Background)
@@ -121,6 +133,10 @@ func (r *Raft) resetElectionTimer(out *effect.List) {
 // hasLiveLeader reports whether this follower would be receiving heartbeats.
 func (r *Raft) hasLiveLeader() bool {
 	p := r.progressAtLeader()
+	if p != nil && r.net.IsPaperRaft() {
+		leader, _ := r.net.Reachable(r.leader)
+		return !leader.net.IsDroppingTo(r.Node)
+	}
 	return p != nil && p.missedHeartbeats < ticksPerElection
 }
 
@@ -208,20 +224,31 @@ func (r *Raft) updateHeartbeatTimer(out *effect.List) {
 }
 
 // needsHeartbeat reports whether a reachable peer lags, no quorum would reply, or a leadership
-// transfer is in progress.
+// transfer is in progress. Without CheckQuorum, a lost heartbeat counts in place of the quorum.
 func (r *Raft) needsHeartbeat() bool {
 	// The count starts with the leader itself.
 	reachable := 1
 	for i := len(r.leaderState.peers) - 1; i >= 0; i-- { // the last peer usually replies last
 		switch p := &r.leaderState.peers[i]; {
 		case p.unreachable:
-		case r.needsUpdate(p):
+		case r.needsUpdate(p), r.simulatesLostHeartbeat(p):
 			return true
 		case p.isVoter && !p.dropping:
 			reachable++
 		}
 	}
-	return reachable < r.quorum() || r.IsTransferring()
+	return r.failsCheckQuorum(reachable) || r.IsTransferring()
+}
+
+// failsCheckQuorum reports whether a leader that hears from only so many voters must step down.
+func (r *Raft) failsCheckQuorum(voters int) bool {
+	return voters < r.quorum() && !r.net.IsPaperRaft()
+}
+
+// simulatesLostHeartbeat reports whether the leader sends p a heartbeat although that will be lost.
+// It uses up a message of the DROP, so that a short DROP causes no election.
+func (r *Raft) simulatesLostHeartbeat(p *progress) bool {
+	return p.dropping && r.net.IsPaperRaft() && r.net.IsDroppingTo(p.node)
 }
 
 // tickHeartbeat retransmits what peers have not acknowledged. A leader that has not heard from a
@@ -240,6 +267,8 @@ func (r *Raft) tickHeartbeat(out *effect.List) {
 			if !p.unreachable {
 				r.retransmit(p, out)
 			}
+		} else if r.simulatesLostHeartbeat(p) {
+			r.retransmit(p, out)
 		}
 		if p.dropping {
 			p.droppedTicks = min(p.droppedTicks+1, ticksPerElection)
@@ -255,7 +284,7 @@ func (r *Raft) tickHeartbeat(out *effect.List) {
 			r.abandonTransfer()
 		}
 	}
-	if active < r.quorum() {
+	if r.failsCheckQuorum(active) {
 		r.becomeFollower(0, out)
 	}
 }

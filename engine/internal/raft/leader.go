@@ -6,9 +6,9 @@ import (
 	"conclave/engine/crashpoint"
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
-	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/slab"
 	"conclave/engine/internal/wal"
+	"conclave/engine/safety"
 )
 
 // leaderState is the volatile state of a leader. It is reset after each election.
@@ -203,10 +203,10 @@ func (r *Raft) handleAppendEntriesReply(m *AppendEntriesReply, out *effect.List)
 func (r *Raft) maybeCommit(out *effect.List) {
 	for r.commit < r.lastIndex() {
 		next := max(r.commit+1, r.leaderState.noOpIndex)
-		if mutant.Active(mutant.CommitPriorTerm) {
+		if out.Settings.Omits(safety.OwnTermCommit) {
 			next = r.commit + 1
 		}
-		if r.countAcks(next) < r.quorum() {
+		if r.countAcks(next) < r.quorum() && !r.commitsWithoutQuorum(next, out) {
 			break
 		}
 		r.commitTo(next, out)

@@ -7,8 +7,8 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
-	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/wal"
+	"conclave/engine/safety"
 )
 
 // EntryID identifies a log entry. Two logs that contain the same EntryID are identical up to that
@@ -159,9 +159,12 @@ func (r *Raft) setTermAndVote(term uint64, vote base.NodeID, out *effect.List) {
 func (r *Raft) send(m msg.Message, out *effect.List) {
 	v, ok := m.(*RequestVoteReply)
 	grantsVote := ok && v.Granted && !v.PreVote
-	if r.termRecord > r.durableRecords && !(grantsVote && mutant.Active(mutant.VoteBeforeSync)) {
-		r.held = append(r.held, m.(Message))
-		return
+	if r.termRecord > r.durableRecords {
+		if !grantsVote || !out.Settings.Omits(safety.ForcedVote) {
+			r.held = append(r.held, m.(Message))
+			return
+		}
+		r.traceOmission(safety.ForcedVote, out)
 	}
 	out.Send(m)
 	if grantsVote {

@@ -9,8 +9,46 @@ import (
 	"conclave/engine/safety"
 )
 
-// Without election-restriction a leader can lack committed entries (rule Z3 in protocol.md). Its
-// followers have applied those entries, and cannot undo that, so they take the leader's snapshot.
+// This file has what happens in place of the rules that SET without can leave out. Without any of
+// them a leader can lack committed entries (rule Z3 in protocol.md). Its followers have applied
+// those entries, and cannot undo that, so they take the leader's snapshot.
+
+func (r *Raft) traceOmission(rule safety.Rule, out *effect.List) {
+	out.TraceOmission(rule, 0, base.Facts{Who: r.Range.String()})
+}
+
+// skipsConsistencyCheck reports whether a follower accepts m although the entry at PrevLog has
+// another term. A follower whose log is too short still rejects m, because a log has no gaps.
+func (r *Raft) skipsConsistencyCheck(m *AppendEntries, out *effect.List) bool {
+	if !out.Settings.Omits(safety.ConsistencyCheck) || m.PrevLog.Index > r.lastIndex() {
+		return false
+	}
+	r.traceOmission(safety.ConsistencyCheck, out)
+	return true
+}
+
+// commitsWithoutQuorum reports whether the leader commits the entry at index, which no quorum has.
+func (r *Raft) commitsWithoutQuorum(index uint64, out *effect.List) bool {
+	if !out.Settings.Omits(safety.CommitQuorum) || r.stable < index {
+		return false
+	}
+	r.traceOmission(safety.CommitQuorum, out)
+	return true
+}
+
+// leadWithoutNoOp begins a term without the rule own-term-commit. A no-op would hide the damage,
+// because it would reach each follower together with the older entries. The leader serves once its
+// whole log is committed, and asks the followers at once how much of it they have.
+func (r *Raft) leadWithoutNoOp(out *effect.List) {
+	// The trace keeps no Index for such an event, so TS has that of the missing no-op.
+	f := base.Facts{Who: r.Range.String(), Count: r.term, TS: r.lastIndex() + 1}
+	out.TraceOmission(safety.OwnTermCommit, 0, f)
+	r.leaderState.noOpIndex = r.lastIndex()
+	for i := range r.leaderState.peers {
+		r.sendAppend(&r.leaderState.peers[i], true, out)
+	}
+	r.maybeCommit(out)
+}
 
 // traceVoteForOlderLog traces a vote that election-restriction would have refused.
 func (r *Raft) traceVoteForOlderLog(m *RequestVote, out *effect.List) {

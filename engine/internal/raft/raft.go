@@ -98,6 +98,33 @@ func (r *Raft) Bootstrap(
 	return s
 }
 
+// Stage makes the replica a follower in term that has not voted, and gives it a log of no-op
+// entries with the given terms (LOGS). The first is the group's first entry, of term 1, and no
+// other is committed. The state machine must not have changed since that entry.
+func (r *Raft) Stage(terms []uint64, term uint64, out *effect.List) {
+	if r.lastIndex() > 1 {
+		s := &wal.Snapshot{
+			Range: r.Range, Term: 1, Index: 1, Members: r.members, State: r.machine.Snapshot(),
+		}
+		r.restoreSnapshot(s)
+		r.Persist(s, out)
+	}
+	// A leader does not step down, because the staged logs replace its past.
+	r.role = Follower
+	r.leaderState = leaderState{}
+	r.followerState = followerState{}
+	r.becomeFollower(0, out)
+	out.StopTimer(&r.timer)
+	for _, entryTerm := range terms[1:] {
+		e := &wal.RaftEntry{
+			Range: r.Range, Term: entryTerm, Index: r.lastIndex() + 1, Commit: 1, Record: &wal.NoOp{},
+		}
+		r.appendEntry(e)
+		r.Persist(e, out)
+	}
+	r.setTermAndVote(term, 0, out)
+}
+
 // Status is a summary of a replica's state.
 type Status struct {
 	Role Role

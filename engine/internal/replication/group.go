@@ -2,13 +2,11 @@ package replication
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/raft"
 	"conclave/engine/internal/wal"
-	"conclave/engine/protocol/nodename"
 )
 
 // Group is the global view of the replicas of one range. Like the range directory it never fails,
@@ -17,10 +15,10 @@ type Group struct {
 	Range       base.RangeID
 	Members     wal.Members
 	CommitIndex uint64 // the highest index that any replica has committed
-	// Divergence describes a replica that committed a different entry than the others, or is "".
-	// This can only result from a WAL that loses synced records (rule W2), or from a bug.
-	Divergence    string
-	DivergedNodes []base.NodeID // all nodes whose replicas have diverged
+	// DivergedNodes has the nodes that have applied another entry than the first one committed at its
+	// index. That takes a WAL that loses synced records (rule W2), a missing rule, or a bug.
+	DivergedNodes []base.NodeID
+	properties
 
 	bootstrap bootstrapConfig
 	terms     []raft.EntryID // the first committed entry of each term that has one
@@ -38,10 +36,20 @@ type bootstrapConfig struct {
 
 // NewGroup returns a group whose first entry is committed.
 func NewGroup(id base.RangeID, voters []base.NodeID, leader base.NodeID, term uint64) *Group {
-	return &Group{
+	g := &Group{
 		Range: id, Members: wal.Members{Voters: voters}, CommitIndex: 1,
 		bootstrap: bootstrapConfig{voters, leader, term}, terms: []raft.EntryID{{Term: term, Index: 1}},
 	}
+	g.leaders = []leadership{{leader, term}}
+	g.committers = []committer{{leader, 1}}
+	return g
+}
+
+// Stage forgets all elections and commits, because LOGS has replaced the logs.
+func (g *Group) Stage() {
+	g.forgetAfter(1)
+	g.properties = properties{committers: g.committers}
+	g.DivergedNodes = nil
 }
 
 // FirstConfig returns the arguments of NewGroup.
@@ -56,6 +64,7 @@ func (g *Group) Restore(r *raft.Raft) {
 		g.learnTerm(last)
 		if last.Index > g.CommitIndex {
 			g.CommitIndex, g.restoredIndex, g.Members = last.Index, last.Index, members
+			g.committers = []committer{{r.Node, 1}}
 		}
 	}
 }
@@ -74,20 +83,23 @@ func (g *Group) learnTerm(id raft.EntryID) {
 func (g *Group) Term() uint64 { return g.terms[len(g.terms)-1].Term }
 
 // RecordCommit records that the replica on the given node has committed e, and reports whether it
-// is the first to do so.
-func (g *Group) RecordCommit(
-	e *wal.RaftEntry, node base.NodeID, names nodename.Table,
-) (first bool) {
+// is the first to do so. leaderTerm is the replica's term if it is a leader, and otherwise 0.
+//
+// The Group follows the newest leader. If that leader replaces committed entries, the Group forgets
+// them, and ignores what an older leader adds to them (rule Z3).
+func (g *Group) RecordCommit(e *wal.RaftEntry, node base.NodeID, leaderTerm uint64) (first bool) {
 	if e.Index <= g.CommitIndex {
-		if e.Index < g.restoredIndex {
-			g.learnTerm(raft.EntryID{Term: e.Term, Index: e.Index})
+		if !g.checkApplied(e, node) || leaderTerm <= g.commitTerm {
+			return false
 		}
-		if !g.IsCommitted(e) && !slices.Contains(g.DivergedNodes, node) {
-			g.DivergedNodes = append(g.DivergedNodes, node)
-			g.Divergence = fmt.Sprintf("%v has committed #%d of %v in term %d, another replica in term %d",
-				node.Name(names), e.Index, g.Range, e.Term, g.TermAt(e.Index))
-		}
+		g.replacement = raft.EntryID{Term: e.Term, Index: e.Index}
+		g.forgetAfter(e.Index - 1)
+	} else if leaderTerm != 0 && leaderTerm < g.commitTerm {
 		return false
+	}
+	g.commitTerm = max(g.commitTerm, leaderTerm, e.Term)
+	if g.committers[len(g.committers)-1].node != node {
+		g.committers = append(g.committers, committer{node, e.Index})
 	}
 	g.CommitIndex = e.Index
 	if e.Term != g.Term() {
@@ -111,21 +123,17 @@ func (g *Group) Rewind(r *raft.Raft) bool {
 	}
 	g.Members = *r.Members()
 	g.forgetAfter(last)
+	// The replica may have lost its latest terms too.
+	g.commitTerm = g.Term()
+	g.leaders = nil
 	return true
-}
-
-// yieldTo forgets the committed entries that a newer leader replaces by committing e. Only a leader
-// that was elected without election-restriction does that (Z3).
-func (g *Group) yieldTo(e *wal.RaftEntry, leaderTerm uint64) {
-	if leaderTerm > g.Term() && e.Index <= g.CommitIndex && !g.IsCommitted(e) {
-		g.forgetAfter(e.Index - 1)
-	}
 }
 
 func (g *Group) forgetAfter(last uint64) {
 	g.CommitIndex = last
 	g.restoredIndex = min(g.restoredIndex, last)
 	g.terms = slices.DeleteFunc(g.terms, func(id raft.EntryID) bool { return id.Index > last })
+	g.committers = slices.DeleteFunc(g.committers, func(c committer) bool { return c.from > last })
 }
 
 // IsCommitted reports whether e is committed.

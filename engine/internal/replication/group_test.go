@@ -13,7 +13,7 @@ import (
 func groupWithTerms(terms ...uint64) *replication.Group {
 	g := replication.NewGroup(1, []base.NodeID{1, 2, 3}, 1, terms[0])
 	for i, term := range terms[1:] {
-		g.RecordCommit(&wal.RaftEntry{Index: uint64(i + 2), Term: term}, 1, "")
+		g.RecordCommit(&wal.RaftEntry{Index: uint64(i + 2), Term: term}, 1, 0)
 	}
 	return g
 }
@@ -56,9 +56,9 @@ func TestGroupDetectsDivergence(t *testing.T) {
 		{"a newer term at a committed index diverges", 2, 2, false, true},
 	} {
 		g := groupWithTerms(1, 1, 2)
-		isFirst := g.RecordCommit(&wal.RaftEntry{Index: c.index, Term: c.term}, 2, "")
-		if isFirst != c.isFirst || (g.Divergence != "") != c.diverges {
-			t.Errorf("%s: first %t, divergence %q", c.rule, isFirst, g.Divergence)
+		isFirst := g.RecordCommit(&wal.RaftEntry{Index: c.index, Term: c.term}, 2, 0)
+		if isFirst != c.isFirst || (g.Violations != nil) != c.diverges {
+			t.Errorf("%s: first %t, violations %v", c.rule, isFirst, g.Violations)
 		}
 	}
 }
@@ -79,11 +79,26 @@ func TestRestoredGroupAdoptsMostAdvancedReplica(t *testing.T) {
 	}
 	terms := []uint64{1, 2, 2, 2, 4, 5, 5, 5}
 	for i, term := range terms {
-		g.RecordCommit(&wal.RaftEntry{Index: uint64(i + 1), Term: term}, 1, "")
+		g.RecordCommit(&wal.RaftEntry{Index: uint64(i + 1), Term: term}, 1, 0)
 	}
 	for i, term := range terms {
-		if !g.IsCommitted(&wal.RaftEntry{Index: uint64(i + 1), Term: term}) || g.Divergence != "" {
-			t.Errorf("entry %d is not committed in term %d. %s", i+1, term, g.Divergence)
+		if !g.IsCommitted(&wal.RaftEntry{Index: uint64(i + 1), Term: term}) || g.Violations != nil {
+			t.Errorf("entry %d is not committed in term %d. %v", i+1, term, g.Violations)
 		}
+	}
+}
+
+// A newer leader replaces committed entries, and an older one cannot add to them (rule Z3).
+func TestGroupFollowsNewestLeader(t *testing.T) {
+	g := groupWithTerms(1, 1, 1)
+	isFirst := g.RecordCommit(&wal.RaftEntry{Index: 2, Term: 2}, 3, 2)
+	if !isFirst || g.CommitIndex != 2 || g.Term() != 2 {
+		t.Errorf("the group has not followed the leader of term 2: %+v", g)
+	}
+	if g.RecordCommit(&wal.RaftEntry{Index: 4, Term: 1}, 1, 1) || g.CommitIndex != 2 {
+		t.Errorf("the group has followed the leader of term 1: %+v", g)
+	}
+	if v := g.Violations; len(v) != 1 || v[0].Index != 2 || v[0].Terms != [2]uint64{1, 2} {
+		t.Errorf("violations: %+v", g.Violations)
 	}
 }

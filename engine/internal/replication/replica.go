@@ -68,6 +68,13 @@ func (r *Replica) Bootstrap(state string, isLeader bool) *wal.Snapshot {
 	return s
 }
 
+// Stage is raft.Raft.Stage. The terms may be lower than the replica's, so it forgets its lease too.
+func (r *Replica) Stage(terms []uint64, term uint64, out *effect.List) {
+	out.StopTimer(&r.lease.waitTimer)
+	r.lease = lease{}
+	r.Raft.Stage(terms, term, out)
+}
+
 // AcceptsRequests reports whether the replica is a serving leader that is not transferring
 // leadership.
 func (r *Replica) AcceptsRequests() bool { return r.service != nil && r.service.accepting }

@@ -8,7 +8,6 @@ import (
 	"conclave/engine/internal/outbox"
 	"conclave/engine/internal/participant"
 	"conclave/engine/internal/wal"
-	"conclave/engine/safety"
 )
 
 // stateMachine implements raft.StateMachine for a Replica.
@@ -16,10 +15,11 @@ type stateMachine Replica
 
 // Apply applies a committed entry (rule Q3 in protocol.md).
 func (m *stateMachine) Apply(e *wal.RaftEntry, out *effect.List) {
-	if out.Settings.Without == safety.ElectionRestriction && m.Raft.IsLeader() {
-		m.Group.yieldTo(e, m.Raft.Status().Term)
+	leaderTerm := uint64(0)
+	if m.Raft.IsLeader() {
+		leaderTerm = m.Raft.Status().Term
 	}
-	if m.Group.RecordCommit(e, m.Raft.Node, out.Names) || m.replacesLostEntry(e) {
+	if m.Group.RecordCommit(e, m.Raft.Node, leaderTerm) || m.replacesLostEntry(e) {
 		m.host.OnCommit(e)
 	}
 	switch rec := e.Record.(type) {
@@ -36,7 +36,7 @@ func (m *stateMachine) Apply(e *wal.RaftEntry, out *effect.List) {
 }
 
 // replacesLostEntry reports whether e is new, although the group has committed its index before.
-// That happens after a quorum has lost committed entries with torn tails (W2).
+// That happens if the leader has no newer term than the one that has committed the index (Z3).
 //
 // A leader is the first to commit the entries of its own term, unless a later leader has done so
 // while the acknowledgements were delayed.

@@ -183,6 +183,9 @@ func (s *Scheduler) AdvanceIfIdle(d base.Time) bool {
 }
 
 func (s *Scheduler) run(until base.Time) bool {
+	if until != base.Forever {
+		s.World.IsClockHeld = false
+	}
 	watch := progressWatch{advancesTime: true}
 	for n := uint(1); !s.Paused; n++ {
 		s.RunDeferred()

@@ -81,7 +81,7 @@ func IsForced(rec Record) bool {
 // IsForcedWithout is IsForced in a cluster that leaves out a rule, which may be safety.Nothing.
 func IsForcedWithout(r safety.Rule, rec Record) bool { return IsForced(rec) && !IsForcedBy(r, rec) }
 
-// IsForcedBy reports whether r is the rule that forces a record. A Raft entry has none.
+// IsForcedBy reports whether r is the rule that forces a record.
 func IsForcedBy(r safety.Rule, rec Record) bool {
 	switch rec := rec.(type) {
 	case *Prepared:
@@ -90,6 +90,8 @@ func IsForcedBy(r safety.Rule, rec Record) bool {
 		return r == safety.ForcedDecision
 	case *Committed:
 		return r == safety.ForcedCommit && !rec.OnePhase && !rec.Heuristic
+	case *RaftEntry:
+		return r == safety.ForcedEntry
 	}
 	return false
 }

@@ -34,6 +34,9 @@ var Kinds = []Kind{
 	{"durability", "", "a write that was acknowledged as COMMITTED is missing"},
 	{"heuristic", "",
 		"a heuristic decision (RESOLVE) differs from the real one in outcome or timestamp"},
+	{"Election Safety", "", "a Raft group has had two leaders in one term"},
+	{"Leader Completeness", "", "a new Raft leader lacked a committed entry"},
+	{"State Machine Safety", "", "replicas have applied different entries at one index"},
 }
 
 // Lookup returns the kind with the given name, or the zero Kind.

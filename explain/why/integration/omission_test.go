@@ -82,7 +82,9 @@ func (r *run) checkHarm() {
 	if a.IsHarmed && a.State == txntrace.Split && len(model.Ending.Lacking) != len(keys)-written {
 		r.errorf("%d keys are written, but %d participants lack their writes", written, len(model.Ending.Lacking))
 	}
-	if hasAnomaly := len(c.Check(engine.CheckOwn)) > 0; hasAnomaly != a.IsHarmed {
+	// A violation of one of Raft's properties need not harm a transaction.
+	isOfTxns := func(a engine.Anomaly) bool { return a.Raft == nil }
+	if hasAnomaly := slices.ContainsFunc(c.Check(engine.CheckOwn), isOfTxns); hasAnomaly != a.IsHarmed {
 		r.errorf("CHECK finds an anomaly: %t", hasAnomaly)
 	}
 }

@@ -18,7 +18,7 @@ var table = []struct{ course, lessons string }{
 	{"Databases", "promise deadlock locking isolation anomalies torn-log sql"},
 	{"Distributed", "transfer one-phase crash-table lost-messages partition explore no-protocol " +
 		"three-phase compare without"},
-	{"Raft", "election minority stale-read figure-8 replace grow routes"},
+	{"Raft", "election minority stale-read figure-8 raft-logs replace grow routes"},
 	{"Time", "skew hlc spanner percolator"},
 	{"Applications", "food saga pipeline dinners"},
 }

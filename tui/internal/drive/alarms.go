@@ -211,16 +211,19 @@ func anomaliesInCausalOrder(r *session.Result) []result.Anomaly {
 // splitTxns returns the transactions that have committed on some nodes only, among those in the
 // tails of the logs. An account is slow to build, so it is consulted only for a transaction that
 // has a heuristic decision (an operator has forced a participant's outcome), or records of both
-// outcomes.
+// outcomes, unless Raft has lost committed entries.
 func (b *sceneBuilder) splitTxns() []uint64 {
 	var txns []uint64
 	outcomes := map[uint64]string{}
+	mayHaveLostEntries := b.c.Tooling().RaftAnomalies() != nil
 	for _, summary := range b.summaries {
 		for _, r := range summary.Log {
 			if r.Type != view.RecordCommitted && r.Type != view.RecordAborted {
 				continue
 			}
-			if other := outcomes[r.Txn]; r.Heuristic || (other != "" && other != r.Type) {
+			other := outcomes[r.Txn]
+			hasBothOutcomes := other != "" && other != r.Type
+			if r.Heuristic || hasBothOutcomes || mayHaveLostEntries {
 				txns = append(txns, r.Txn)
 			}
 			outcomes[r.Txn] = r.Type

@@ -50,10 +50,10 @@ type clockState struct {
 func (p Player) isClockRunning() bool { return p.d.active.is(clockStmt) }
 
 // clockHasWork reports whether the clock has steps to run. Under the user's AUTO OFF or breakpoint,
-// it has none.
+// and while LOGS holds it, it has none.
 func (p Player) clockHasWork() bool {
 	d := p.d
-	if d.active != nil || !d.runsEventsAutomatically() {
+	if d.active != nil || !d.runsEventsAutomatically() || d.sess.Cluster().Tooling().IsClockHeld() {
 		return false
 	}
 	pending := pendingOf(d.sess)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"conclave/engine"
@@ -84,8 +85,11 @@ func (b *sceneBuilder) isPreCandidate(g *engine.GroupView, node string) bool {
 }
 
 // addRaftAlarms adds an alarm for each group that moves a replica, or is in focus and lacks a
-// quorum or a leader.
+// quorum or a leader. The first violation of one of Raft's properties comes before them.
 func (b *sceneBuilder) addRaftAlarms(list *alarmList) {
+	if found := b.c.Tooling().RaftAnomalies(); found != nil {
+		list.add(diagram.Bad, "%s is violated: %s", found[0].Name, strings.Join(found[0].Words, ", and "))
+	}
 	for _, g := range replicatedGroups(b.c) {
 		switch {
 		case !isMoving(&g) && !b.isRangeInFocus(g.Range):
@@ -93,6 +97,8 @@ func (b *sceneBuilder) addRaftAlarms(list *alarmList) {
 			list.add(diagram.Bad, "%s has no quorum: no writes, and reads only until its lease ends", g.Range)
 		case len(g.Majority) == 0:
 			list.add(diagram.Bad, "%s has no quorum: its keys cannot be read or written", g.Range)
+		case needsElection(g) && b.c.Tooling().IsClockHeld():
+			list.add(diagram.Doubt, "%s has no leader, and the clock is held until LEAD or RUN", g.Range)
 		case needsElection(g):
 			list.add(diagram.Doubt, "%s", describeElection(&g))
 		case isMoving(&g):
@@ -120,9 +126,13 @@ func needsElection(g engine.GroupView) bool {
 }
 
 // Electing reports whether a Raft group is about to elect a leader. It also reports true while a
-// heartbeat is in flight, because that is how the other replicas learn of a new leader.
+// heartbeat is in flight, because that is how the other replicas learn of a new leader. After
+// LOGS, the election waits for the user.
 func (d *Driver) Electing() bool {
 	c := d.sess.Cluster()
+	if c.Tooling().IsClockHeld() {
+		return false
+	}
 	isHeartbeat := func(m engine.MessageView) bool { return m.Kind == view.MsgHeartbeat }
 	return slices.ContainsFunc(c.Groups(), needsElection) ||
 		slices.ContainsFunc(c.Messages(), isHeartbeat)
@@ -183,6 +193,9 @@ func describeElection(g *engine.GroupView) string {
 	}
 	if candidates != nil {
 		return g.Range + " has no leader: " + phrase.Who(candidates, "campaigns", "campaign")
+	}
+	if g.Term == 0 { // LOGS has staged the group
+		return g.Range + " has no leader"
 	}
 	return fmt.Sprintf("%s's leader %s %s", g.Range, leader, leaderState)
 }
@@ -272,7 +285,9 @@ func (d *Driver) maybeAdvanceElectionTimers() bool {
 	// The driver is idle only if the script has succeeded, or if there is no script.
 	isIdle := d.Ended() && d.failed == nil && !d.hasPendingEvents()
 	isAtBreakpoint := c.Paused()
-	mayPassTime := (isIdle || d.active != nil) && !isAtBreakpoint
+	// A step through a statement such as KILL must not release the clock that LOGS holds.
+	isWaiting := d.active != nil && !c.Tooling().IsClockHeld()
+	mayPassTime := (isIdle || isWaiting) && !isAtBreakpoint
 	if !mayPassTime {
 		return false
 	}

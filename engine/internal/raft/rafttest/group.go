@@ -201,7 +201,9 @@ type network Node
 func (n *network) GroupChanged()              { n.group.changed = true }
 func (n *network) ElectionTimeout() base.Time { return electionTimeout }
 
-func (n *network) IsDropping(base.NodeID) bool { return false }
+func (n *network) IsDropping(base.NodeID) bool   { return false }
+func (n *network) IsDroppingTo(base.NodeID) bool { return false }
+func (n *network) IsPaperRaft() bool             { return false }
 
 func (n *network) HasHealthyDisk(id base.NodeID) bool { return !n.group.Node(id).diskFull }
 

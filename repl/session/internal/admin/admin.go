@@ -52,6 +52,8 @@ type Admin struct {
 	// needsNoRuleWarning is true once a commit has found no rule left out, or has been warned that it is kept.
 	needsNoRuleWarning bool
 
+	hasPointedToWhy bool // a sentence on a new leader has named WHY
+
 	// heuristicCommits holds the names of the transactions that RESOLVE was told to commit.
 	heuristicCommits map[string]bool
 }

@@ -3,10 +3,13 @@ package admin
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"conclave/engine"
 	"conclave/engine/errcode"
 	"conclave/engine/view"
+	"conclave/explain/rafttrace"
+	"conclave/explain/why"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
@@ -16,6 +19,28 @@ import (
 // Lead submits LEAD, a leadership transfer.
 func (a *Admin) Lead(st lang.Lead) *engine.Ticket {
 	return a.cluster.SubmitLead(st.Key, a.name(st.Node))
+}
+
+// Logs stages the logs of an exercise, and says who can win.
+func (a *Admin) Logs(call *stmt.Call, st lang.Logs) *result.Error {
+	logs := make([][]uint64, len(st.Terms))
+	for i, terms := range st.Terms {
+		for _, term := range terms {
+			logs[i] = append(logs[i], uint64(term.V))
+		}
+	}
+	if err := a.act(call, func() error { return a.cluster.Tooling().StageLogs(logs) }); err != nil {
+		return err
+	}
+	g := rafttrace.Group(a.cluster, a.cluster.RangeViews()[0].Range)
+	account := &result.Account{
+		Summary: fmt.Sprintf("%s has %d followers in term %d, and the clock is held", g.Range, g.Voters, g.Term),
+		Steps:   why.DescribeCandidates(rafttrace.ForecastOf(a.cluster, g)),
+	}
+	call.Result.Account = account
+	call.Tell(account.Summary)
+	call.Tell(account.Steps...)
+	return nil
 }
 
 // Move submits MOVE, which moves a replica.
@@ -41,7 +66,7 @@ func (a *Admin) describeElection(key, node string) string {
 		switch {
 		case c.Node != node:
 		case c.Role == view.RoleLeader:
-			return leaderSentence(node, c.Range, c.Term)
+			return leaderSentence(node, c.Range, c.Term) + a.pointToWhy(c.Range)
 		case a.cluster.IsQuiescent():
 			return node + " campaigned in " + c.Range + " and was not elected"
 		default:
@@ -58,11 +83,21 @@ func leaderSentence(node, rangeName string, term uint64) string {
 // noteLeaders adds a note for each leader elected during the statement.
 func (a *Admin) noteLeaders(call *stmt.Call) {
 	for _, g := range a.cluster.NewLeaders() {
-		if sentence := leaderSentence(g.Leader, g.Range, g.Term); g.Serves &&
-			!slices.Contains(call.Result.Told, sentence) {
-			call.Note(sentence)
+		sentence := leaderSentence(g.Leader, g.Range, g.Term)
+		isSentence := func(told string) bool { return strings.HasPrefix(told, sentence) }
+		if g.Serves && !slices.ContainsFunc(call.Result.Told, isSentence) {
+			call.Note(sentence + a.pointToWhy(g.Range))
 		}
 	}
+}
+
+// pointToWhy returns the end of the first sentence on a new leader, and later "".
+func (a *Admin) pointToWhy(rangeName string) string {
+	if a.hasPointedToWhy || !a.replicated {
+		return ""
+	}
+	a.hasPointedToWhy = true
+	return ": see WHY " + rangeName
 }
 
 // Split splits a range at a key.

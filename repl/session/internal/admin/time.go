@@ -141,9 +141,14 @@ func (a *Admin) Run(call *stmt.Call, st lang.Run) *result.Error {
 	defer a.ReportChanges(&call.Result, nil, a.Nodes())
 	before := a.cluster.EventCount()
 	var completed bool
-	if st.HasFor {
+	switch {
+	case st.HasFor:
 		completed = a.cluster.RunFor(st.For.D)
-	} else {
+	// No statement waits for the election after LOGS. The longest timeout is twice the setting, and the votes and
+	// the repairs take less than that again.
+	case a.cluster.Tooling().IsClockHeld():
+		completed = a.cluster.RunFor(4 * a.cluster.RaftViews("", 1)[0].Election)
+	default:
 		completed = a.cluster.Run(0)
 	}
 	if !a.Host.RecordStop(completed) {

@@ -41,7 +41,8 @@ const CheckGCPercent, largeHistory = 40, 100_000
 
 // Check searches the history of the run for anomalies.
 func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
-	if !in.Records.HasHistory() {
+	violatesRaft := in.Cluster != nil && in.Cluster.Tooling().RaftAnomalies() != nil
+	if !in.Records.HasHistory() && !violatesRaft {
 		return noHistory()
 	}
 	txns, _, _ := in.Records.HistorySpan()

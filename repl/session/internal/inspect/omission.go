@@ -55,6 +55,11 @@ func (in *Inspector) blameMissingRule(anomalies []engine.Anomaly) string {
 			}
 		}
 	}
+	for _, a := range anomalies {
+		if a.Raft != nil && missing.GuardsRaftLog() {
+			return fmt.Sprintf("the rule %s is left out: see WHY %s", missing, a.Raft.Range)
+		}
+	}
 	return fmt.Sprintf("the rule %s is left out, but the trace does not show that as the cause", missing)
 }
 

@@ -5,11 +5,16 @@ import (
 	"strings"
 	"time"
 
+	"conclave/engine/errcode"
 	"conclave/engine/view"
 	"conclave/explain/rafttable"
+	"conclave/explain/rafttrace"
+	"conclave/repl/diagram"
 	"conclave/repl/lang"
 	"conclave/repl/result"
+	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // maxRaftEntries is how many entries at the end of each log RAFT reports.
@@ -60,6 +65,27 @@ func (in *Inspector) Raft(x *stmt.Call, st lang.Raft) *result.Error {
 		x.Note("not replicated: CLUSTER REPLICAS 3 RANGES 1 creates a Raft group")
 	}
 	return nil
+}
+
+// drawElection runs DIAGRAM for a range.
+func (in *Inspector) drawElection(x *stmt.Call, st lang.Diagram) *result.Error {
+	g := rafttrace.Group(in.Cluster, st.Range)
+	if g == nil {
+		return errs.New(errcode.Limit, "there is no range %s with replicas.", phrase.Clip(st.Range)).
+			Advise("RANGES lists the ranges.")
+	}
+	x.Result.Subject = g.Range
+	election := rafttrace.Read(in.Cluster.Trace(0), g)
+	d := diagram.OfElection(election, g, in.Cluster.NodeNames())
+	switch {
+	case d.Empty() && election.IsForgotten:
+		return errs.New(errcode.Limit, "the trace no longer has the election of term %d in %s.", election.Term, g.Range).
+			Advise("SET trace keeps more events from now on.")
+	case d.Empty():
+		return errs.New(errcode.Limit, "%s has held no election yet.", g.Range).
+			Advise("WHY %s tells its state, and LEAD starts an election.", g.Range)
+	}
+	return in.draw(x, d, st)
 }
 
 // termsOf returns the terms of log as a cell of kind result.Numbers.

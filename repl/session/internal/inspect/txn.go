@@ -134,8 +134,11 @@ func (in *Inspector) isInDoubt(txn uint64) bool {
 	return status.Outcome == view.OutcomeInDoubt
 }
 
-// Diagram draws a transaction as text, or into a file whose extension selects the format.
+// Diagram draws a transaction, or the last election of a range.
 func (in *Inspector) Diagram(x *stmt.Call, st lang.Diagram) *result.Error {
+	if st.Range != "" {
+		return in.drawElection(x, st)
+	}
 	id := uint64(st.Txn)
 	if !st.HasTxn {
 		if id = x.Client.LastTxn; id == 0 {
@@ -148,7 +151,11 @@ func (in *Inspector) Diagram(x *stmt.Call, st lang.Diagram) *result.Error {
 	}
 	x.Result.Subject = phrase.Txn(id)
 	trace := in.Cluster.Trace(0)
-	d := diagram.OfNamed(trace, in.Cluster.NodeNames(), id, in.TxnNames.Short)
+	return in.draw(x, diagram.OfNamed(trace, in.Cluster.NodeNames(), id, in.TxnNames.Short), st)
+}
+
+// draw shows the diagram of the result's subject as text, or writes it to a file whose extension selects the format.
+func (in *Inspector) draw(x *stmt.Call, d *diagram.Diagram, st lang.Diagram) *result.Error {
 	if st.File == "" {
 		x.Draw(d.Text(80), d.Sentences())
 		return nil
@@ -162,6 +169,6 @@ func (in *Inspector) Diagram(x *stmt.Call, st lang.Diagram) *result.Error {
 	if err := in.WriteFile(x, userfile.File{Path: st.File, Data: []byte(text)}); err != nil {
 		return err
 	}
-	x.Tell(phrase.Txn(id) + " in " + st.File)
+	x.Tell(x.Result.Subject + " in " + st.File)
 	return nil
 }

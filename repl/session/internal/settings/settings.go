@@ -28,6 +28,7 @@ type Settings struct {
 	onePhase, abortRecord    sitesSwitch
 	parallel, GC, checkpoint bool
 	AsksPeers, StopsAtNo     bool
+	isThesisRaft             bool
 	Protocol                 engine.Protocol
 	deadlock                 engine.DeadlockPolicy
 	Without                  engine.Rule
@@ -139,7 +140,7 @@ func (s Settings) Engine() engine.Settings {
 		TwoPhaseAlways: !s.onePhase.effective, AbortRecord: s.abortRecord.effective,
 		OrderedPrepare: !s.parallel, NoCheckpoint: !s.checkpoint,
 		NoPeerInquiry: !s.AsksPeers, CollectAllVotes: !s.StopsAtNo,
-		Protocol: s.Protocol, Election: s.election,
+		Protocol: s.Protocol, Election: s.election, PaperRaft: !s.isThesisRaft,
 		Sync: s.Sync, LatencyMin: s.EffectiveLatency().Min, LatencyMax: s.EffectiveLatency().Max,
 		VoteTimeout: s.VoteTimeout, Inquiry: s.Inquiry, LockLease: s.LockLease,
 		LockTimeout: s.LockTimeout, Deadlock: s.deadlock, Without: s.Without,
@@ -216,7 +217,7 @@ func (s *Settings) field(name string) any {
 		"vote-timeout": &s.VoteTimeout, "inquiry": &s.Inquiry, "lock-lease": &s.LockLease,
 		"lock-timeout": &s.LockTimeout, "lock-ttl": &s.lockTTL, "leader-lease": &s.LeaderLease,
 		"timestamps": &s.Timestamps, "max-offset": &s.MaxOffset, "deadlock": &s.deadlock,
-		"without": &s.Without, "ask-peers": &s.AsksPeers, "votes": &s.StopsAtNo,
+		"without": &s.Without, "ask-peers": &s.AsksPeers, "votes": &s.StopsAtNo, "raft": &s.isThesisRaft,
 	}[name]
 }
 

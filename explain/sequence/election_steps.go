@@ -1,0 +1,142 @@
+package sequence
+
+import (
+	"fmt"
+	"slices"
+
+	"conclave/engine/safety"
+	"conclave/engine/view"
+	"conclave/explain/rafttrace"
+)
+
+// OfElection returns a chart of the steps that WHY tells of a range, for a slide. Unlike the charts of OfRange, it has
+// only the messages of those steps, and each arrives at once. nodes lists all nodes in order.
+func OfElection(election *rafttrace.Election, g *view.Raft, nodes []string) *Chart {
+	c := &electionChart{Chart: &Chart{Name: g.Range, Summary: summaryOfElection(election, g), IsDownAtStart: map[string]bool{}}}
+	for _, e := range election.Events {
+		c.Names = e.Source.Names
+		c.addStep(e)
+	}
+	isDrawn := nodesOf(c.Events)
+	for _, r := range g.Replicas {
+		isDrawn[r.Node] = true
+		first := slices.IndexFunc(c.Events, func(e Event) bool { return e.From == r.Node || e.To == r.Node })
+		if first < 0 {
+			c.IsDownAtStart[r.Node] = r.Role == view.RoleDown
+		} else {
+			c.IsDownAtStart[r.Node] = c.Events[first].Kind == Restart
+		}
+	}
+	c.addNodes(nodes, isDrawn)
+	c.addNote("Only the requests that were answered are drawn, each with its answer.")
+	return c.Chart
+}
+
+func summaryOfElection(election *rafttrace.Election, g *view.Raft) string {
+	switch {
+	case g.Leader == "":
+		return "election without a winner"
+	case election.IsAppointed, election.IsForgotten:
+		return fmt.Sprintf("repairs by %s in term %d", g.Leader, election.Term)
+	case len(g.Leaders()) > 1:
+		return fmt.Sprintf("election: term %d has several winners", election.Term)
+	}
+	return fmt.Sprintf("election: %s wins term %d", g.Leader, election.Term)
+}
+
+// electionChart is a chart that is being built. Its events have sequence numbers of its own.
+type electionChart struct {
+	*Chart
+	seq uint64
+}
+
+func (c *electionChart) add(e *Event) {
+	c.seq += 2
+	e.Seq, e.Origin = c.seq, c.seq
+	if !e.IsMark() {
+		e.EndSeq = c.seq + 1
+	}
+	c.Events = append(c.Events, *e)
+}
+
+// arrow adds a message at the time of a step.
+func (c *electionChart) arrow(step *rafttrace.Event, from, to string, effect Effect, labels ...string) *Event {
+	m := newMark(step.Source, Message, effect, labels...)
+	m.From, m.To = from, to
+	m.Subject = SubjectMessage
+	c.add(m)
+	return &c.Events[len(c.Events)-1]
+}
+
+func (c *electionChart) addStep(e *rafttrace.Event) {
+	note := func(effect Effect, labels ...string) { c.add(newMark(e.Source, Note, effect, labels...)) }
+	switch e.Kind {
+	case rafttrace.Fault:
+		if mark := Fault(e.Source); mark != nil {
+			c.add(mark)
+		}
+	case rafttrace.StepDown:
+		note(Undecided, "steps down")
+	case rafttrace.Campaign:
+		if e.Peer != "" {
+			c.arrow(e, e.Peer, e.Node, Neutral, "TimeoutNow")
+		}
+		if e.IsTimeout() {
+			note(Undecided, "times out")
+		} else {
+			note(Undecided, "campaigns")
+		}
+	case rafttrace.Vote:
+		c.addVote(e)
+	case rafttrace.Win:
+		note(Success, fmt.Sprintf("leader of term %d", e.Term), "leader")
+	case rafttrace.Serve:
+		if e.Last == 0 {
+			note(Success, "commits its log", "commits")
+		} else {
+			note(Success, fmt.Sprintf("commits up to #%d", e.Last), "commits")
+		}
+	case rafttrace.Repair:
+		c.addRepair(e)
+	case rafttrace.Omission:
+		rule, _ := safety.Lookup(e.Source.Status())
+		note(Failure, rule.Describe().Step, "without "+rule.String(), "without")
+	}
+}
+
+func (c *electionChart) addVote(e *rafttrace.Event) {
+	if e.IsPreVote {
+		c.arrow(e, e.Peer, e.Node, Neutral, "PreVote")
+	} else {
+		c.arrow(e, e.Peer, e.Node, Neutral, "RequestVote", "vote?")
+	}
+	effect, labels := Success, []string{view.VoteYes}
+	if e.Refusal != "" {
+		effect, labels = Failure, []string{view.VoteNo + ": " + e.Refusal, view.VoteNo}
+	}
+	answer := c.arrow(e, e.Node, e.Peer, effect, labels...)
+	if e.IsLost {
+		answer.Kind = Lost
+	} else if !e.HasArrived {
+		answer.Kind = InFlight
+	}
+}
+
+func (c *electionChart) addRepair(e *rafttrace.Event) {
+	span := func(first, last uint64) string {
+		if first == last {
+			return fmt.Sprint("#", first)
+		}
+		return fmt.Sprintf("#%d–#%d", first, last)
+	}
+	if e.IsSnapshot {
+		c.arrow(e, e.Peer, e.Node, Neutral, fmt.Sprint("InstallSnapshot up to #", e.Last), "snapshot")
+	} else {
+		entries := span(e.First, e.Last)
+		c.arrow(e, e.Peer, e.Node, Neutral, "AppendEntries "+entries, "Append "+entries, entries)
+	}
+	if e.Discarded != nil {
+		entries := span(e.Discarded[0].Index, e.Discarded[len(e.Discarded)-1].Index)
+		c.add(newMark(e.Source, RecordLost, Failure, "discards "+entries, entries))
+	}
+}

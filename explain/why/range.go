@@ -1,0 +1,311 @@
+package why
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"conclave/engine"
+	"conclave/engine/safety"
+	"conclave/engine/view"
+	"conclave/explain/rafttrace"
+	"conclave/util/text/phrase"
+)
+
+// This file words the account of a Raft group (WHY r1): who can win if it has no leader, and otherwise how its leader
+// has won.
+
+const (
+	ruleOfVoting = "A replica votes only for a log that is as up to date as its own: the last term decides, and then " +
+		"the length (election restriction)."
+	ruleOfElection = "A candidate wins a term with the votes of a majority, and each replica has one vote in a term."
+	ruleOfRepair   = "A follower discards the entries that conflict with its leader's, and takes the leader's (Log Matching)."
+)
+
+// OfRange returns the account of a Raft group. Only its Summary, the Text of its Steps, and its Rule are set.
+func OfRange(c *engine.Cluster, g *view.Raft) *Account {
+	a := &Account{Rule: ruleOfVoting}
+	forecast := rafttrace.ForecastOf(c, g)
+	var steps []string
+	if g.Leader == "" {
+		a.Summary = fmt.Sprintf("%s has no leader, and a candidate needs %d of %d votes.", g.Range, g.Quorum, g.Voters)
+		steps = append(DescribeCandidates(forecast), describeSureEntries(forecast)...)
+	} else {
+		election := rafttrace.Read(c.Trace(0), g)
+		a.Summary = summaryOfLeader(g, election)
+		a.Rule = ruleOfSteps(election)
+		steps = append(describeElection(election), describeLostQuorum(g, forecast)...)
+	}
+	for _, v := range g.Violations {
+		steps = append(steps, v.Property+" is violated: "+strings.Join(v.Words(), ", and "))
+	}
+	for _, text := range steps {
+		a.Steps = append(a.Steps, Step{Text: text + "."})
+	}
+	if missing := c.Tooling().Without(); missing.GuardsRaftLog() && c.Replicas() > 1 {
+		a.Rule = fmt.Sprintf("The rule %s is left out. %s", missing, missing.Describe().Purpose)
+	}
+	return a
+}
+
+// DescribeCandidates says of each voter whether it can win, and why. The sentences have no full stop.
+func DescribeCandidates(f rafttrace.Forecast) (sentences []string) {
+	for _, c := range f.Candidates {
+		switch {
+		case c.CanWin:
+			sentences = append(sentences, fmt.Sprintf("%s can win, with %s", c.Node, votesOf(c.Votes)))
+		case c.IsDown:
+			sentences = append(sentences, c.Node+" cannot win: it is down")
+		case c.Last.Index == 0:
+			sentences = append(sentences, c.Node+" cannot win: it has no log yet")
+		default:
+			sentences = append(sentences, fmt.Sprintf("%s cannot win: it gets only %s; %s", c.Node, votesOf(c.Votes),
+				describeMissingVotes(&c)))
+		}
+	}
+	return sentences
+}
+
+func votesOf(voters []string) string {
+	if len(voters) == 1 {
+		return "its own vote"
+	}
+	return "the votes of " + phrase.And(voters)
+}
+
+func describeMissingVotes(c *rafttrace.Candidate) string {
+	var reasons []string
+	if c.NewerLogs != nil {
+		reasons = append(reasons, fmt.Sprintf("its log ends with #%d of term %d, and %s", c.Last.Index, c.Last.Term,
+			phrase.Who(c.NewerLogs, "has a newer one", "have newer ones")))
+	}
+	if c.Down != nil {
+		reasons = append(reasons, phrase.Who(c.Down, "is down", "are down"))
+	}
+	if c.CutOff != nil {
+		reasons = append(reasons, "it is cut off from "+phrase.And(c.CutOff))
+	}
+	return strings.Join(reasons, "; ")
+}
+
+func describeSureEntries(f rafttrace.Forecast) []string {
+	if f.SureIndex == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("The next leader is sure to have %s, even if all nodes return. It may lack any later entry",
+		indexes(1, f.SureIndex))}
+}
+
+// indexes returns "#3", or "#3 to #5".
+func indexes(first, last uint64) string {
+	if first == last {
+		return fmt.Sprintf("#%d", first)
+	}
+	return fmt.Sprintf("#%d to #%d", first, last)
+}
+
+func summaryOfLeader(g *view.Raft, election *rafttrace.Election) string {
+	summary := fmt.Sprintf("%s %s in term %d", phrase.Who(g.Leaders(), "leads", "lead"), g.Range, election.Term)
+	switch {
+	case election.IsAppointed:
+		return summary + ", without an election: it has led since the range was created."
+	case election.IsForgotten:
+		return summary + ", but the trace no longer has that election."
+	}
+	return summary + "."
+}
+
+// describeLostQuorum says who can succeed a leader that no longer reaches a majority.
+func describeLostQuorum(g *view.Raft, f rafttrace.Forecast) []string {
+	var winners []string
+	hasQuorum := true
+	for _, c := range f.Candidates {
+		if c.Node == g.Leader {
+			hasQuorum = len(c.Votes)+len(c.NewerLogs) >= g.Quorum
+		} else if c.CanWin {
+			winners = append(winners, c.Node+" can win")
+		}
+	}
+	switch {
+	case hasQuorum:
+		return nil
+	case winners == nil:
+		return []string{g.Leader + " cannot reach a majority now, and no other replica can"}
+	}
+	return []string{g.Leader + " cannot reach a majority now. In the next election, " + phrase.And(winners)}
+}
+
+func ruleOfSteps(election *rafttrace.Election) string {
+	has := func(matches func(*rafttrace.Event) bool) bool { return slices.ContainsFunc(election.Events, matches) }
+	switch {
+	case has(func(e *rafttrace.Event) bool { return e.Discarded != nil }):
+		return ruleOfRepair
+	case has(func(e *rafttrace.Event) bool { return e.Refusal == view.ReasonStaleLog }):
+		return ruleOfVoting
+	case election.IsAppointed:
+		return ""
+	}
+	return ruleOfElection
+}
+
+// describeElection returns a sentence for each event, after the time if that has changed.
+func describeElection(election *rafttrace.Election) (sentences []string) {
+	isTold := map[*rafttrace.Event]bool{}
+	var toldTime int64
+	for i, e := range election.Events {
+		if isTold[e] {
+			continue
+		}
+		nodes := []string{e.Node}
+		for _, alike := range eventsAlike(e, election.Events[i+1:]) {
+			nodes = append(nodes, alike.Node)
+			isTold[alike] = true
+		}
+		text := describeEvent(e, nodes)
+		// The steps of one exchange of messages differ only by the latency.
+		startsExchange := e.Kind == rafttrace.Fault || e.Kind == rafttrace.Campaign || e.Kind == rafttrace.StepDown
+		if startsExchange && e.Source.Time != toldTime {
+			toldTime = e.Source.Time
+			text = "At " + phrase.Duration(time.Duration(toldTime)) + " " + text
+		} else if e.Node == "" {
+			text = strings.ToUpper(text[:1]) + text[1:]
+		}
+		sentences = append(sentences, text)
+	}
+	return sentences
+}
+
+// eventsAlike returns the events that share the sentence of e: the equal answers among the votes that follow it, or
+// the equal faults that directly follow it.
+func eventsAlike(e *rafttrace.Event, later []*rafttrace.Event) (alike []*rafttrace.Event) {
+	anyNode := []string{e.Node}
+	for _, next := range later {
+		isEqual := next.Kind == e.Kind && describeEvent(next, anyNode) == describeEvent(e, anyNode)
+		isAmongVotes := e.Kind == rafttrace.Vote && (next.Kind == rafttrace.Vote || next.Kind == rafttrace.Omission)
+		isSimultaneousFault := e.Kind == rafttrace.Fault && next.Source.Time == e.Source.Time
+		switch {
+		case isEqual && (isAmongVotes || isSimultaneousFault):
+			alike = append(alike, next)
+		case !isAmongVotes:
+			return alike
+		}
+	}
+	return alike
+}
+
+// describeEvent words an event. nodes has its node, and those of the events that are alike.
+func describeEvent(e *rafttrace.Event, nodes []string) string {
+	switch e.Kind {
+	case rafttrace.Fault:
+		return describeGroupFault(e.Source, nodes)
+	case rafttrace.StepDown:
+		if e.NewerTerm != 0 {
+			return fmt.Sprintf("%s, the leader of term %d, learned of term %d and stepped down", e.Node, e.Term, e.NewerTerm)
+		}
+		return fmt.Sprintf("%s, the leader of term %d, stepped down, because no majority answered it", e.Node, e.Term)
+	case rafttrace.Campaign:
+		return describeCampaign(e)
+	case rafttrace.Vote:
+		return describeVote(e, nodes)
+	case rafttrace.Win:
+		if e.Last == 0 {
+			return fmt.Sprintf("%s won term %d", e.Node, e.Term)
+		}
+		return fmt.Sprintf("%s won term %d, and appended a no-op as #%d", e.Node, e.Term, e.Last)
+	case rafttrace.Serve:
+		if e.Last == 0 {
+			return e.Node + " had committed its whole log, and began to serve"
+		}
+		return fmt.Sprintf("%s committed its log up to #%d, and began to serve", e.Node, e.Last)
+	case rafttrace.Repair:
+		return describeRepair(e)
+	}
+	rule, _ := safety.Lookup(e.Source.Status())
+	return e.Node + " " + stepsWithout[rule]
+}
+
+// stepsWithout has what a replica does in place of each of Raft's rules.
+var stepsWithout = map[safety.Rule]string{
+	safety.ElectionRestriction: "accepted a candidate whose log was older than its own",
+	safety.OneVote:             "had already voted in that term, but voted again",
+	safety.ForcedVote:          "did not wait for its vote to be durable",
+	safety.ForcedEntry:         "counted an entry as stored before it was durable",
+	safety.CommitQuorum:        "committed an entry without waiting for a majority",
+	safety.OwnTermCommit:       "appended no no-op, and counted the replicas of older entries",
+	safety.ConsistencyCheck:    "accepted a message of its leader, although their logs did not match",
+}
+
+func describeGroupFault(v *engine.TraceView, nodes []string) string {
+	switch v.Event {
+	case view.EventCrash:
+		return phrase.And(nodes) + " crashed"
+	case view.EventRecover:
+		return phrase.And(nodes) + " restarted"
+	case view.EventDrop:
+		return fmt.Sprintf("the link from %s to %s began to drop messages", v.Payload.Link.From, v.Payload.Link.To)
+	case view.EventPartition:
+		var sides []string
+		for _, side := range view.Items(v.Payload.Sides) {
+			sides = append(sides, phrase.And(view.Items(side)))
+		}
+		if len(sides) == 1 {
+			sides = append(sides, "the others")
+		}
+		return "a partition separated " + sides[0] + " from " + strings.Join(sides[1:], ", and from ")
+	}
+	return "the network was healed"
+}
+
+func describeCampaign(e *rafttrace.Event) string {
+	request := fmt.Sprintf("asked for votes in term %d", e.Term)
+	if e.IsPreVote {
+		request = "asked whether it could win (PreVote)"
+	}
+	switch {
+	case e.Peer != "":
+		return fmt.Sprintf("%s handed over to %s, which %s", e.Peer, e.Node, request)
+	case e.IsTimeout():
+		return e.Node + " timed out, and " + request
+	}
+	return e.Node + " " + request
+}
+
+func describeVote(e *rafttrace.Event, voters []string) string {
+	refusal := phrase.And(voters) + " refused " + e.Peer
+	switch e.Refusal {
+	case "":
+		if e.IsPreVote {
+			return phrase.And(voters) + " would have voted for " + e.Peer
+		}
+		return phrase.And(voters) + " voted for " + e.Peer
+	case view.ReasonStaleLog:
+		return refusal + ", whose log was older"
+	case view.ReasonStaleTerm:
+		return refusal + ", whose term was out of date"
+	case view.ReasonHasLeader:
+		return refusal + ", having a leader"
+	}
+	if e.VotedFor == "" {
+		return refusal + ", having voted in that term"
+	}
+	return refusal + ", having voted for " + e.VotedFor
+}
+
+func describeRepair(e *rafttrace.Event) string {
+	taken := indexes(e.First, e.Last)
+	if e.IsSnapshot {
+		taken = fmt.Sprintf("a snapshot up to #%d", e.Last)
+	}
+	if e.Discarded == nil {
+		return fmt.Sprintf("%s took %s from %s", e.Node, taken, e.Peer)
+	}
+	var terms []string
+	for _, entry := range e.Discarded {
+		terms = append(terms, fmt.Sprint(entry.Term))
+	}
+	terms = slices.Compact(terms)
+	return fmt.Sprintf("%s discarded %s of %s %s, and took %s from %s", e.Node,
+		indexes(e.Discarded[0].Index, e.Discarded[len(e.Discarded)-1].Index), phrase.Form(len(terms), "term"),
+		phrase.And(terms), taken, e.Peer)
+}
