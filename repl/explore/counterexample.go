@@ -176,7 +176,12 @@ func (p *Program) setupLines(run *runner) (lines []string) {
 	case choosesTails && err != nil:
 		lines = append(lines, "# "+err.Error())
 	case choosesTails && run.cluster.Explorer().HadUnsyncedTail():
-		cluster.HasSeed, cluster.Seed = true, lang.N(int64(seed))
+		// Each CLUSTER has its own seed, so the last one must get it.
+		var isSeeded bool
+		setup, isSeeded = withSeed(setup, seed)
+		if !isSeeded {
+			cluster.HasSeed, cluster.Seed = true, lang.N(int64(seed))
+		}
 	case cfg.Seed != 0:
 		cluster.HasSeed, cluster.Seed = true, lang.N(int64(cfg.Seed))
 	}
@@ -194,4 +199,17 @@ func (p *Program) setupLines(run *runner) (lines []string) {
 		}
 	}
 	return lines
+}
+
+// withSeed returns a setup whose last CLUSTER statement has the seed. It reports false if there is none.
+func withSeed(setup []lang.Statement, seed uint64) (_ []lang.Statement, hasCluster bool) {
+	for i, st := range slices.Backward(setup) {
+		if cluster, is := st.Node.(lang.Cluster); is {
+			cluster.HasSeed, cluster.Seed = true, lang.N(int64(seed))
+			setup = slices.Clone(setup)
+			setup[i] = lang.Statement{Pos: st.Pos, Session: st.Session, Node: cluster}
+			return setup, true
+		}
+	}
+	return setup, false
 }
