@@ -27,6 +27,10 @@ var inlined = []string{"runtime", "internal/...", "github.com/tidwall/..."}
 // ones, such as node and participant, the download would exceed 10 MB.
 var inlinedInEngine = []string{"base", "codec", "mvcc", "sim"}
 
+// experiments turns off two parts of Go that are quicker but larger than what they replace. With them, a first
+// visit would exceed 10 MB.
+const experiments = "GOEXPERIMENT=nojsonv2,nosizespecializedmalloc"
+
 const mainPackage = "conclave/internal/web/wasm"
 
 // addProgram adds the WebAssembly module, Go's loader for it, and the notices of its libraries. addPage must have
@@ -36,7 +40,7 @@ func (s site) addProgram(root, temp string) error {
 	if err != nil {
 		return err
 	}
-	target, wasm := []string{"GOOS=js", "GOARCH=wasm"}, filepath.Join(temp, "conclave.wasm")
+	target, wasm := []string{"GOOS=js", "GOARCH=wasm", experiments}, filepath.Join(temp, "conclave.wasm")
 	compile := exec.Command("go", "build", "-modfile", modfile, "-trimpath", "-buildvcs=false",
 		"-ldflags=-s -w "+version.LinkerFlag(), "-o", wasm, "-gcflags=all=-l -dwarf=false")
 	for _, pattern := range inlined {
