@@ -96,8 +96,6 @@ func (o *Options) checkShape(stored datadir.Shape) error {
 
 // Dir returns the path of the data folder, or "" for a cluster in memory. isNew is false if the
 // cluster was recovered from the directory.
-//
-//go:noinline
 func (c *Cluster) Dir() (path string, isNew bool) {
 	if stateOf(c).dir == nil {
 		return "", true

@@ -27,8 +27,6 @@ const (
 )
 
 // Replicas returns the number of replicas of each range.
-//
-//go:noinline
 func (c *Cluster) Replicas() int { return worldOf(c).Shared.Directory.Replicas }
 
 // ReplicaViews returns the replicas of the range that contains key, or of all ranges for "".
@@ -58,8 +56,6 @@ func (c *Cluster) Leader(key string) (string, error) {
 }
 
 // SubmitLead starts [Cluster.Lead], and returns its ticket without running events.
-//
-//go:noinline
 func (c *Cluster) SubmitLead(key, on string) *Ticket {
 	return submitAdminOp(c, key, func() (*node.AdminOp, error) {
 		return fault.Lead(schedOf(c), key, on)
@@ -67,8 +63,6 @@ func (c *Cluster) SubmitLead(key, on string) *Ticket {
 }
 
 // SubmitMove starts [Cluster.MoveReplica], and returns its ticket without running events.
-//
-//go:noinline
 func (c *Cluster) SubmitMove(key, from, to string) *Ticket {
 	return submitAdminOp(c, key, func() (*node.AdminOp, error) {
 		return fault.Move(schedOf(c), key, from, to)

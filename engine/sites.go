@@ -23,8 +23,6 @@ func NewSites(o Options, items []tooling.SiteItem) (*Cluster, error) {
 
 // SiteKeys returns the keys that were given to NewSites, in order, or nil for any other cluster.
 // The caller must not change them.
-//
-//go:noinline
 func (t Tooling) SiteKeys() []string {
 	if stateOf(t.cluster).sites == nil {
 		return nil

@@ -33,8 +33,7 @@ func TraceEventNames(except ...effect.What) (names []string) {
 }
 
 // Pointee returns nil pointers to the engine's one struct with an unsafe.Pointer, and to the type
-// behind it. BACK and EXPLORE restore memory by reflection, which cannot see that type. They
-// are not of type reflect.Type; see "Compile time" in contributing.md.
+// behind it. BACK and EXPLORE restore memory by reflection, which cannot see that type.
 func Pointee() (owner, pointee any) { return participant.Pointee() }
 
 // Leftovers describes the state that has outlived its transaction. World.Leftovers, in package

@@ -47,8 +47,6 @@ func (c *Cluster) BeginContext(ctx context.Context, o TxnOptions) (*Txn, error) 
 }
 
 // ID returns the transaction's number: 4 for T4.
-//
-//go:noinline
 func (t *Txn) ID() uint64 { return uint64(txnOf(t).ID()) }
 
 // Node returns the name of the transaction's coordinator.
@@ -137,8 +135,6 @@ func (t *Txn) Commit() (CommitInfo, error) {
 }
 
 // Rollback aborts the transaction. It returns ErrNoTxn if the transaction has already ended.
-//
-//go:noinline
 func (t *Txn) Rollback() error { return t.do(&Op{Kind: OpRollback}).Err }
 
 // Savepoint names the current state of the transaction's writes. A reused name hides the earlier

@@ -83,8 +83,6 @@ func (c *cursor) parseRows(rows []*Row) Stmt {
 }
 
 // readElement parses the grammar element e into the statement struct v.
-//
-// No method takes a reflect.Value; see "Compile time" in contributing.md.
 func readElement(c *cursor, e *element, v reflect.Value) {
 	switch {
 	case e.word != "":

@@ -19,31 +19,10 @@ import (
 //	journal   ├───────────────────────────────●───────────●───●──┤
 //	                                       snapshots             BACK
 type snapshots struct {
-	tape  tape
+	tape  *rewind.Tape
 	root  *state        // what tape tracks: the latest snapshot's state, without its journal
 	base  *journal.Base // of the journal that the snapshots belong to
 	taken []snapshot
-}
-
-// tape is a rewind.Tape that hides reflect.Value from importers; see "Compile time" in contributing.md.
-type tape interface {
-	step() tapeStep
-	back()
-}
-
-// tapeStep is the difference between two consecutive snapshots.
-type tapeStep struct{ undo, redo func() }
-
-type rewindTape struct{ tape *rewind.Tape }
-
-func (t rewindTape) back() { t.tape.Back() }
-
-func (t rewindTape) step() tapeStep {
-	step := t.tape.Step()
-	return tapeStep{
-		undo: func() { t.tape.Undo(step) },
-		redo: func() { t.tape.Redo(step) },
-	}
 }
 
 // snapshot is the state after a prefix of the journal.
@@ -51,7 +30,7 @@ type snapshot struct {
 	entries          int
 	id               uint64          // ID of the last entry of the prefix
 	events           uint64          // Sessions.eventsOfRun after the prefix
-	step             tapeStep        // the difference from the previous snapshot; zero for the first
+	step             *rewind.Step    // the difference from the previous snapshot; nil for the first
 	outdatedSessions map[string]bool // their last result here differs from a full replay's
 }
 
@@ -196,17 +175,17 @@ func (ss *snapshots) take(s *Sessions, entries int, outdated map[string]bool) {
 }
 
 // capture records the state of s on the tape, and returns the difference from the previous capture.
-func (ss *snapshots) capture(s *Sessions) tapeStep {
+func (ss *snapshots) capture(s *Sessions) *rewind.Step {
 	if ss.root == nil {
 		ss.root = new(state)
 	}
 	*ss.root = s.state
 	ss.root.journal = journal.Journal{}
 	if ss.tape == nil {
-		ss.tape = rewindTape{rewind.New(ss.root, s, (*host)(s))}
-		return tapeStep{}
+		ss.tape = rewind.New(ss.root, s, (*host)(s))
+		return nil
 	}
-	return ss.tape.step()
+	return ss.tape.Step()
 }
 
 // latestFor returns the index of the latest snapshot from which log can be replayed, or -1.
@@ -239,16 +218,16 @@ func (s *Sessions) rebuild(log journal.Journal) (*Sessions, *Error) {
 		return s.replayFromStart(log)
 	}
 	undone := append(slices.Clone(ss.taken[i+1:]), snapshot{step: ss.capture(s)})
-	undoSnapshots(undone)
+	ss.undo(undone)
 	rebuilt := &Sessions{config: s.config.forReplay(), state: *ss.root, snapshots: *ss}
 	rebuilt.snapshots.taken = slices.Clip(ss.taken[:i+1])
 	rebuilt.stateReplaced()
 	if err := rebuilt.replayAfter(ss.taken[i], log, s); err != nil {
 		// The replay was interrupted. Return to the snapshot, and from there to the present state.
-		ss.tape.back()
-		undoSnapshots(rebuilt.snapshots.taken[i+1:])
+		ss.tape.Back()
+		ss.undo(rebuilt.snapshots.taken[i+1:])
 		for _, snap := range undone {
-			snap.step.redo()
+			ss.tape.Redo(snap.step)
 		}
 		s.snapshots = snapshots{} // the last capture was in the middle of a statement
 		return nil, err
@@ -256,9 +235,9 @@ func (s *Sessions) rebuild(log journal.Journal) (*Sessions, *Error) {
 	return rebuilt, nil
 }
 
-// undoSnapshots reverts the given snapshots, newest first.
-func undoSnapshots(snaps []snapshot) {
+// undo reverts the given snapshots, newest first.
+func (ss *snapshots) undo(snaps []snapshot) {
 	for _, snap := range slices.Backward(snaps) {
-		snap.step.undo()
+		ss.tape.Undo(snap.step)
 	}
 }
