@@ -70,7 +70,7 @@ func (rh raftHost) GroupChanged() {
 	switch {
 	case status.Role == raft.PreCandidate, status.Role == raft.Candidate && rh.IsPaperRaft():
 		w.groups.noteCampaign(g)
-	case status.Role == raft.Leader:
+	case rh.replica.Raft.HasJustWon():
 		g.RecordLeader(rh.replica.Raft)
 	}
 	if status.Term > g.highestTerm {

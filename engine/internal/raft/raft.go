@@ -149,6 +149,11 @@ func (r *Raft) IsUninitialized() bool { return len(r.committedMembers.Voters) ==
 // IsLeader reports whether the replica considers itself the leader.
 func (r *Raft) IsLeader() bool { return r.role == Leader }
 
+// HasJustWon reports whether the replica has won an election, and has done nothing as leader yet.
+func (r *Raft) HasJustWon() bool {
+	return r.role == Leader && r.leaderState.noOpIndex > r.lastIndex()
+}
+
 // CanServe reports whether the replica is the leader and has committed the no-op entry of its term
 // (rule Q5).
 func (r *Raft) CanServe() bool {

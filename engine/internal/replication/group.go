@@ -88,6 +88,10 @@ func (g *Group) Term() uint64 { return g.terms[len(g.terms)-1].Term }
 // The Group follows the newest leader. If that leader replaces committed entries, the Group forgets
 // them, and ignores what an older leader adds to them (rule Z3).
 func (g *Group) RecordCommit(e *wal.RaftEntry, node base.NodeID, leaderTerm uint64) (first bool) {
+	// Replicas that have lost their TERM records can elect the newest leader in an old term.
+	if leaderTerm < g.commitTerm && g.isLatestLeader(node, leaderTerm) && !g.IsCommitted(e) {
+		g.commitTerm = leaderTerm - 1
+	}
 	if e.Index <= g.CommitIndex {
 		if !g.checkApplied(e, node) || leaderTerm <= g.commitTerm {
 			return false

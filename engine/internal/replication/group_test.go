@@ -91,6 +91,11 @@ func TestRestoredGroupAdoptsMostAdvancedReplica(t *testing.T) {
 // A newer leader replaces committed entries, and an older one cannot add to them (rule Z3).
 func TestGroupFollowsNewestLeader(t *testing.T) {
 	g := groupWithTerms(1, 1, 1)
+	winner := replication.New(1, 3).Raft
+	if err := winner.Replay(&wal.Term{Term: 2}); err != nil {
+		t.Fatal(err)
+	}
+	g.RecordLeader(winner)
 	isFirst := g.RecordCommit(&wal.RaftEntry{Index: 2, Term: 2}, 3, 2)
 	if !isFirst || g.CommitIndex != 2 || g.Term() != 2 {
 		t.Errorf("the group has not followed the leader of term 2: %+v", g)
@@ -98,7 +103,7 @@ func TestGroupFollowsNewestLeader(t *testing.T) {
 	if g.RecordCommit(&wal.RaftEntry{Index: 4, Term: 1}, 1, 1) || g.CommitIndex != 2 {
 		t.Errorf("the group has followed the leader of term 1: %+v", g)
 	}
-	if v := g.Violations; len(v) != 1 || v[0].Index != 2 || v[0].Terms != [2]uint64{1, 2} {
+	if v := g.Violations; len(v) != 2 || v[1].Index != 2 || v[1].Terms != [2]uint64{1, 2} {
 		t.Errorf("violations: %+v", g.Violations)
 	}
 }

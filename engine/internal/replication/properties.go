@@ -54,6 +54,10 @@ func (p *properties) committerOf(index uint64) base.NodeID {
 	return p.committers[i].node
 }
 
+func (p *properties) isLatestLeader(node base.NodeID, term uint64) bool {
+	return len(p.leaders) > 0 && p.leaders[len(p.leaders)-1] == leadership{node, term}
+}
+
 func (p *properties) report(v Violation) {
 	isKnown := func(old Violation) bool { return old.Property == v.Property }
 	if !slices.ContainsFunc(p.Violations, isKnown) {
@@ -61,15 +65,11 @@ func (p *properties) report(v Violation) {
 	}
 }
 
-// RecordLeader checks Election Safety and Leader Completeness for a replica that is a leader. It
-// ignores a leader that it knows.
+// RecordLeader checks Election Safety and Leader Completeness for a replica that has just won.
 func (g *Group) RecordLeader(r *raft.Raft) {
 	elected := leadership{r.Node, r.Status().Term}
-	if slices.Contains(g.leaders, elected) {
-		return
-	}
 	for _, other := range g.leaders {
-		if other.term == elected.term {
+		if other.term == elected.term && other.node != elected.node {
 			g.report(Violation{
 				Property: view.ElectionSafety,
 				Nodes:    [2]base.NodeID{other.node, elected.node},
