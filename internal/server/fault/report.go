@@ -15,6 +15,9 @@ const MaxReported = 5
 // maxLostAnswers is the number of transactions with a lost answer that a report describes.
 const maxLostAnswers = 3
 
+// maxShownWrites is the number of writes that a report shows of a transaction whose rows were not checked.
+const maxShownWrites = 5
+
 // Report is what the server prints at exit.
 type Report struct {
 	Totals   string // a line, and another if that leaves transactions out
@@ -81,10 +84,43 @@ func judgeSuspects(suspects []*suspect, numUnlisted int) lostAnswers {
 	return all
 }
 
-// String describes the first maxLostAnswers transactions, possible duplicates first, and counts the rest.
+// pickVaried returns the indexes of up to limit items, in ascending order. It takes the first item of each shape, and
+// then fills up with the earliest of the others: for the shapes a, a, a, b and a limit of 3, it returns 0, 1 and 3.
+func pickVaried[T any](items []T, limit int, shapeOf func(T) string) []int {
+	var firsts, others []int
+	isSeen := map[string]bool{}
+	for i := 0; i < len(items) && len(firsts) < limit; i++ {
+		shape := shapeOf(items[i])
+		if isSeen[shape] {
+			others = append(others, i)
+		} else {
+			firsts = append(firsts, i)
+		}
+		isSeen[shape] = true
+	}
+	picked := append(firsts, others...)[:min(len(items), limit)]
+	slices.Sort(picked)
+	return picked
+}
+
+// shown returns the maxLostAnswers transactions that a report describes. It prefers those with different writes,
+// and then possible duplicates.
+func (all lostAnswers) shown() (duplicates, unchecked []lostAnswer) {
+	both := slices.Concat(all.duplicates, all.unchecked)
+	for _, i := range pickVaried(both, maxLostAnswers, lostAnswer.shape) {
+		if i < len(all.duplicates) {
+			duplicates = append(duplicates, both[i])
+		} else {
+			unchecked = append(unchecked, both[i])
+		}
+	}
+	return duplicates, unchecked
+}
+
+// String describes some of the transactions, possible duplicates first, and counts the rest.
 func (all lostAnswers) String() string {
 	var b strings.Builder
-	duplicates := all.duplicates[:min(len(all.duplicates), maxLostAnswers)]
+	duplicates, unchecked := all.shown()
 	for _, lost := range duplicates {
 		b.WriteString(lost.describeDuplicate())
 	}
@@ -96,7 +132,6 @@ func (all lostAnswers) String() string {
 		return b.String()
 	}
 	b.WriteString("\n")
-	unchecked := all.unchecked[:min(len(all.unchecked), maxLostAnswers-len(duplicates))]
 	for _, lost := range unchecked {
 		b.WriteString(lost.describeUnchecked())
 	}
@@ -104,6 +139,31 @@ func (all lostAnswers) String() string {
 		b.WriteString("and " + phrase.Count(more, "more commit") + " with a lost answer, and no certain repetition\n")
 	}
 	b.WriteString("The rows were not checked: assert on them, or run conclave race --only faults.\n")
+	return b.String()
+}
+
+// shape is equal for transactions whose writes differ only in their constants, and in how often they are repeated.
+func (lost lostAnswer) shape() string {
+	var shapes []string
+	for _, s := range lost.txn.writes() {
+		shapes = append(shapes, s.shape())
+	}
+	slices.Sort(shapes)
+	return strings.Join(slices.Compact(shapes), ";")
+}
+
+// describeWrites returns a line for each of up to maxShownWrites writes, and one that counts the rest.
+func (lost lostAnswer) describeWrites() string {
+	var b strings.Builder
+	writes := lost.txn.writes()
+	shown := pickVaried(writes, maxShownWrites, loggedStatement.shape)
+	for _, i := range shown {
+		b.WriteString("  " + lost.txn.excerpt(writes[i].String()) + "\n")
+	}
+	// Txn.changes also counts the writes that the log has omitted.
+	if more := max(len(writes), lost.txn.changes) - len(shown); more > 0 {
+		b.WriteString("  and " + phrase.Count(more, "more write") + "\n")
+	}
 	return b.String()
 }
 
@@ -118,7 +178,7 @@ func (lost lostAnswer) describeUnchecked() string {
 	} else if lost.retry != nil {
 		finding = lost.retry.txn.name() + " looks like its retry. Its statements show no certain repetition."
 	}
-	return lost.heading() + "  " + lost.txn.excerpt() + "\n  " + finding + "\n"
+	return lost.heading() + lost.describeWrites() + "  " + finding + "\n"
 }
 
 func (lost lostAnswer) describeDuplicate() string {

@@ -494,3 +494,36 @@ func TestPercentageFiresAtLast(t *testing.T) {
 		t.Error("no seed misses 20 transactions")
 	}
 }
+
+func TestReportPrefersDifferentStatements(t *testing.T) {
+	for _, isRepeated := range []bool{false, true} {
+		h := newHarness(t, "crash")
+		for i := range 3 {
+			insert := fmt.Sprintf("INSERT INTO a VALUES (%d)", i)
+			h.ambiguous(insert)
+			if isRepeated {
+				h.run(insert)
+			}
+		}
+		h.ambiguous("UPDATE b SET n = 1")
+		wantParts(t, h.LostAnswers(), "VALUES (0)", "VALUES (1)", "!VALUES (2)", "UPDATE b", "and 1 more ")
+	}
+}
+
+func TestReportShowsTheWritesOfALostAnswer(t *testing.T) {
+	h := newHarness(t, "crash")
+	h.ambiguous("INSERT INTO a VALUES (1); SELECT 1; UPDATE b SET n = 1")
+	wantParts(t, h.LostAnswers(), "  T1: INSERT INTO a VALUES (1)\n  T1: UPDATE b SET n = 1\n  No retry")
+
+	inserts := strings.Repeat("INSERT INTO c VALUES (1); ", 20)
+	h.ambiguous(inserts + "UPDATE d SET n = 1; " + inserts + "SELECT 1")
+	wantParts(t, h.LostAnswers(), "  T2: UPDATE d SET n = 1\n  and 36 more writes\n")
+
+	h.command("FAULT unknown-committed")
+	txn := h.begin()
+	txn.Savepoint("s")
+	txn.Log(Statement{Text: "UPDATE undone", Effect: Write, Rows: 1})
+	txn.RollbackTo("s")
+	finish(txn, "UPDATE kept")
+	wantParts(t, h.LostAnswers(), "T3: UPDATE kept\n  No retry", "!undone")
+}

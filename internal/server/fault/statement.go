@@ -95,6 +95,9 @@ func (s *loggedStatement) shorten() {
 	}
 }
 
+// shape returns the statement without its constants.
+func (s loggedStatement) shape() string { return termsOf(&s.Statement).shape() }
+
 // Abbreviate cuts s after limit bytes.
 func Abbreviate(s string, limit int) string {
 	if len(s) <= limit {

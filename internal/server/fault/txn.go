@@ -376,9 +376,14 @@ func (t *Txn) firstWrite() string {
 	return ""
 }
 
-// excerpt returns the transaction's name with the start of its first write, for one line of a report.
-func (t *Txn) excerpt() string {
-	return t.name() + ": " + kvtext.Escape(Abbreviate(t.firstWrite(), 64))
+// writes returns the logged statements that changed rows, unless ROLLBACK TO undid them.
+func (t *Txn) writes() []loggedStatement {
+	return slices.DeleteFunc(slices.Clone(t.statements), func(s loggedStatement) bool { return !s.isWrite || s.isUndone })
+}
+
+// excerpt returns the transaction's name with the start of a statement, for one line of a report.
+func (t *Txn) excerpt(statement string) string {
+	return t.name() + ": " + kvtext.Escape(Abbreviate(statement, 64))
 }
 
 // Listing returns the transaction's statements, indented under a heading.

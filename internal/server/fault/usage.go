@@ -81,7 +81,7 @@ func (u *usage) reason() string {
 		text := "  It fires at COMMIT, but " + phrase.Count(u.rolledBack, "transaction") +
 			" changed rows and then rolled back:\n"
 		for _, t := range u.examples {
-			text += "    " + t.excerpt() + "\n"
+			text += "    " + t.excerpt(t.firstWrite()) + "\n"
 		}
 		return text + rollbackAdvice
 	case u.chances > 0 && u.fault.isOnce():
