@@ -265,6 +265,9 @@ func (b *baselines) problemOf(r *run, command int) error {
 		case opts.App != "":
 			advice = "The application must connect to DATABASE_URL, or by the PG* variables."
 		}
+		if opts.mayBeOneCommand() {
+			advice = opts.adviseOnQuotes() + " Otherwise " + strings.ToLower(advice[:1]) + advice[1:]
+		}
 		return fmt.Errorf("%s sent no SQL, and ended with exit code %d. %s%s", name, code, advice,
 			r.stderr[command])
 	}

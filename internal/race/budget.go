@@ -30,7 +30,8 @@ func (b budget) isSpent(runs int) bool {
 // describeEnd says which limit has ended a search.
 func (b budget) describeEnd(runs int) string {
 	if b.isOutOfRuns(runs) {
-		return fmt.Sprintf("The run limit of %d has ended the search. --run-limit allows more.", b.runs)
+		return fmt.Sprintf("The run limit of %d has ended the search. Serial runs and the runs that judge or confirm a "+
+			"finding may exceed it. --run-limit allows more.", b.runs)
 	}
 	return fmt.Sprintf("The time limit of %v has ended the search. --time-limit allows more.", b.time)
 }

@@ -298,9 +298,28 @@ func (x *explorer) searchFaults(ctx context.Context) error {
 				return err
 			}
 		}
+		x.noteRemovedRows(command, normal)
 	}
 	x.report.Faults.IsFinished = true
 	return nil
+}
+
+// noteRemovedRows limits the verdict if a command removes its own rows. A repeated write then disappears with them,
+// unless a finding shows otherwise.
+func (x *explorer) noteRemovedRows(command int, normal *run) {
+	tables := normal.tablesOfRemovedRows()
+	for _, f := range x.report.Findings {
+		if f.Kind != report.Fault || f.Command != command {
+			continue
+		}
+		for _, t := range f.Difference.Tables {
+			tables = slices.DeleteFunc(tables, func(name string) bool { return name == t.Name })
+		}
+	}
+	if len(tables) > 0 && !x.opts.InvariantsOnly {
+		limit := report.RemovedRows{Command: x.report.Title(command), Tables: tables}
+		x.report.Faults.RemovedRows = append(x.report.Faults.RemovedRows, limit)
+	}
 }
 
 // tryFault injects one kind of fault into each transaction of a command that writes. The transactions of threads

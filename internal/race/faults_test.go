@@ -1,6 +1,9 @@
 package race
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -47,7 +50,67 @@ func TestRunLimit(t *testing.T) {
 	if r.Code != 2 || r.Runs != 4 || !strings.Contains(strings.Join(r.Notes, "\n"), "The run limit of 4 has ended") {
 		t.Errorf("got %+v", r)
 	}
+	r = race(t, Options{Commands: programs("retrying add 1 5"), Only: "faults", RunLimit: 3})
+	if r.Runs <= 3 || !strings.Contains(strings.Join(r.Notes, "\n"), "confirm a finding may exceed it") {
+		t.Errorf("got %+v", r)
+	}
 	if opts.setDefaults(); opts.TimeLimit != 0 {
 		t.Errorf("a limit in runs leaves the time limit %v", opts.TimeLimit)
+	}
+}
+
+func TestAdviceOnLostWrites(t *testing.T) {
+	needPsql(t)
+	const oneTxn, swallow, lookUp = "one transaction", "Do not swallow", "look for that ID"
+	for _, c := range []struct{ program, fault, has, lacks string }{
+		{"retrying pay_once", "unknown-committed@1", oneTxn, swallow},
+		{"retrying pay_once 'SELECT name FROM mutex'", "conflict@2", oneTxn, swallow},
+		{"pay_once; sql 'SELECT name FROM mutex'", "conflict@2", swallow, lookUp},
+		{"add 1 5; true", "disconnect-aborted@1", lookUp, oneTxn},
+	} {
+		r := race(t, Options{Commands: programs(c.program), Replay: schedule("A:" + c.fault)})
+		if r.Code != 1 || !strings.Contains(r.Findings[0].Fix, c.has) || strings.Contains(r.Findings[0].Fix, c.lacks) {
+			t.Errorf("%+v: got %+v", c, r)
+		}
+	}
+}
+
+func TestTeardownLimitsTheVerdict(t *testing.T) {
+	needPsql(t)
+	const limit = "the rows could not show a repeated write to log,"
+	const insert = `retrying sql "INSERT INTO log VALUES ('a')"; `
+	for program, isLimited := range map[string]bool{
+		insert + `retrying sql "DELETE FROM log WHERE entry = 'a'"`:            true,
+		insert + `retrying sql "DELETE FROM log; UPDATE jobs SET worker = ''"`: true,
+		`retrying sql "DELETE FROM log"`:                                       false,
+	} {
+		r := race(t, Options{Commands: programs(program), Only: "faults"})
+		if r.Code != 0 || strings.Contains(fmt.Sprint(r.Warnings), limit) != isLimited {
+			t.Errorf("%s: got %+v", program, r)
+		}
+	}
+	junit := filepath.Join(t.TempDir(), "junit.xml")
+	opts := Options{Commands: programs(insert + `retrying sql "DELETE FROM log"`), Only: "faults", JUnit: junit}
+	_, out, _ := runCommand(t, opts)
+	xml, _ := os.ReadFile(junit)
+	if !strings.Contains(out, "warning: "+limit) || !strings.Contains(string(xml), limit) {
+		t.Errorf("got\n%s%s", out, xml)
+	}
+}
+
+func TestUnquotedCommand(t *testing.T) {
+	needPsql(t)
+	r := race(t, Options{Commands: []string{"true", "app.py", "blind"}, Only: "faults"})
+	if r.Code != 2 || !strings.Contains(r.Stderr, "one quoted argument") || !strings.Contains(r.Stderr, "'true app.py blind'") {
+		t.Errorf("got %+v", r)
+	}
+	if r := race(t, Options{Commands: []string{"true a", "true b"}}); strings.Contains(r.Stderr, "quoted") {
+		t.Errorf("got %+v", r)
+	}
+	for want, words := range map[string][]string{"conclave race --init": nil, "'a b c d'": {"a", "b", "c", "d"}} {
+		opts := Options{Commands: words}
+		if err := opts.Prepare(); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%q: got %v", words, err)
+		}
 	}
 }

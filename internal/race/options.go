@@ -62,13 +62,13 @@ func (opts *Options) Prepare() error {
 	count := max(len(opts.Commands), 2)
 	switch replay := opts.Replay; {
 	case len(opts.Commands) == 0 || slices.Contains(opts.Commands, ""):
-		return errors.New("race needs a command, such as 'python withdraw.py 60'")
+		return errors.New("race needs a command, as one quoted argument: conclave race --init schema.sql 'python withdraw.py 60'")
 	case count > search.MaxCommands && opts.Suite != "" && replay != nil:
 		return errors.New("--replay needs the names of the commands, as the report gives them")
 	case opts.InvariantsOnly && len(opts.Invariants) == 0:
 		return errors.New("--invariants-only needs an --invariant")
 	case count > search.MaxCommands && opts.Suite == "":
-		return errors.New("race takes at most three commands: put each in quotes, with its arguments")
+		return errors.New("race takes at most three commands. " + opts.adviseOnQuotes())
 	case opts.Ready != "" && opts.App == "":
 		return errors.New("--ready needs --app")
 	case opts.Save != "" && opts.Upstream != nil:
@@ -81,6 +81,25 @@ func (opts *Options) Prepare() error {
 		return fmt.Errorf("--replay: there is no fault %s", replay.Fault)
 	}
 	return cmp.Or(opts.resolveExpectedFailures(), opts.checkOutputs())
+}
+
+// mayBeOneCommand reports whether the commands may be the words of a single one, as `serve` takes them after --.
+func (opts *Options) mayBeOneCommand() bool {
+	return opts.Suite == "" && len(opts.Commands) > 1 && !strings.Contains(opts.Commands[0], " ")
+}
+
+// adviseOnQuotes says how to pass a command that has arguments.
+func (opts *Options) adviseOnQuotes() string {
+	const rule = "Each command is one quoted argument"
+	if !opts.mayBeOneCommand() {
+		return rule + "."
+	}
+	var words []string
+	for _, word := range opts.Commands {
+		words = append(words, shellword.Quote(word))
+	}
+	return fmt.Sprintf("%s: if these %d arguments are one command, write %s.", rule, len(words),
+		shellword.Quote(strings.Join(words, " ")))
 }
 
 // resolveExpectedFailures replaces the letters in ExpectFailure with their commands. loadSuite has replaced names.

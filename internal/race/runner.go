@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -83,6 +84,22 @@ func (r *run) committed() (all []*gate.Statement) {
 // hasWritten reports whether the run has committed a write, even one that has changed no value.
 func (r *run) hasWritten() bool {
 	return len(r.outcome.Changes) > 0 || slices.ContainsFunc(r.committed(), hasChangedRows)
+}
+
+// tablesOfRemovedRows returns the tables that have new or updated rows after a commit of the run, but none at its end.
+func (r *run) tablesOfRemovedRows() []string {
+	isRemoved := map[string]bool{}
+	for _, change := range slices.Concat(r.states...) {
+		if len(change.Added) > 0 {
+			isRemoved[change.Name] = true
+		}
+	}
+	for _, change := range r.outcome.Changes {
+		if len(change.Added) > 0 {
+			delete(isRemoved, change.Name)
+		}
+	}
+	return slices.Sorted(maps.Keys(isRemoved))
 }
 
 // runMode holds the options of a run.

@@ -228,6 +228,7 @@ func (b *baselines) judgeFault(ctx context.Context, r *run) (*verdict, error) {
 	})
 	v.IsSilent = v.IsSilent || (isUnchanged && b.differsOnlyInData(command, r, all[0].samples))
 	v.IsUndone = isUnchanged && r.hasCommittedSinceFault()
+	v.IsRetried = r.of(command).repeatsStatementOf(all[0].samples[0].of(command))
 	v.AlwaysFails = all[0].samples[0].outcome.Answers[command].Code != 0
 	switch {
 	case v.IsSilent, !v.IsLost:
@@ -246,4 +247,26 @@ func (b *baselines) judgeFault(ctx context.Context, r *run) (*verdict, error) {
 	}
 	v.Commits = len(all[0].samples[0].commits)
 	return v, nil
+}
+
+// repeatsStatementOf reports whether the command has run a statement of its normal run more often than there, as a
+// retry does. Only statements that can see its own commits count, since a driver repeats others when it reconnects.
+func (c commandRun) repeatsStatementOf(normal commandRun) bool {
+	remaining := map[string]int{}
+	for _, st := range normal.statements {
+		remaining[st.Shape()]++
+	}
+	for _, st := range c.statements {
+		n, isNormal := remaining[st.Shape()]
+		if !isNormal {
+			continue
+		}
+		remaining[st.Shape()]--
+		for _, change := range c.changes {
+			if n == 0 && (st.IsIndirect || st.Has(change.BareName())) {
+				return true
+			}
+		}
+	}
+	return false
 }

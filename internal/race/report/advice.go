@@ -15,11 +15,11 @@ const (
 	fixRetry       = "Retry the whole transaction after SQLSTATE 40001 and 40P01."
 	fixIdempotency = "Give each request an idempotency key, and insert it under a unique index in the " +
 		"same transaction, so that a retry changes nothing."
-	fixOneTxn    = "Make the writes that belong together one transaction."
-	fixSwallowed = "Do not swallow the error: report it, or retry the whole transaction if it has not committed. " +
-		"If the application does report it, let the command show that, as curl -f does."
+	fixOneTxn         = "Make the writes that belong together one transaction."
 	fixUnknownOutcome = "If the outcome of a commit is unknown, look up whether it has succeeded, and then go on as " +
-		"without the error."
+		"without the error. " + fixLookUp
+	fixLookUp = "To find that out, store a unique ID of the request in the transaction, and look for that ID after " +
+		"the error."
 )
 
 // explain returns a sentence that says what is wrong, and advice.
@@ -148,14 +148,27 @@ func (f *Finding) explainFault() (summary, fix string) {
 	case f.IsSilent && f.IsLost && f.AlwaysFails:
 		return name + " fails even without a fault, so its answer does not show that its writes are lost.",
 			"Run the command by itself, and make it exit with 0 when it has done its work."
+	case f.IsSilent && f.IsLost && f.IsRetried && f.Commits > 1:
+		return name + " retries after a fault, finds its earlier commit, and skips its remaining writes.",
+			"Make the writes one transaction, so that a retry finds all of them or none."
 	case f.IsSilent && (f.IsLost || (!f.hidesCommit() && !f.repeatsWrite())):
-		return name + " reports no failure after a fault, but its writes are lost.", fixSwallowed
+		return name + " reports no failure after a fault, but its writes are lost.", f.adviseOnSwallowedError()
 	case f.Commits > 1:
 		fix = "Make the writes one transaction, and retry all of it."
 	case f.hidesCommit():
 		fix = fixUnknownOutcome
 	}
 	return "after a fault, " + name + " leaves rows that it never has without one.", fix
+}
+
+func (f *Finding) adviseOnSwallowedError() string {
+	fix := "Do not swallow the error: report it, or retry the whole transaction"
+	if f.hidesOutcome() {
+		fix += " if it has not committed. " + fixLookUp
+	} else {
+		fix += "."
+	}
+	return fix + " If the application does report the error, let the command show that, as curl -f does."
 }
 
 // repeatsWrite reports whether a write from before the fault runs again after it, and can have caused the difference.
@@ -187,6 +200,11 @@ func (f *Finding) mayDamage(st *gate.Statement) bool {
 
 // hidesCommit reports whether the fault has let a transaction commit without its client's knowledge.
 func (f *Finding) hidesCommit() bool { return strings.HasSuffix(f.Schedule.Fault, "-committed") }
+
+// hidesOutcome reports whether the fault has left the client in doubt whether its transaction has committed.
+func (f *Finding) hidesOutcome() bool {
+	return f.hidesCommit() || strings.HasSuffix(f.Schedule.Fault, "-aborted")
+}
 
 func (f *Finding) repeatsCommit() bool { return f.hidesCommit() && f.repeatsWrite() }
 

@@ -108,7 +108,7 @@ func (r *Result) countText(all []*Finding) string {
 
 // limitsOf returns the limits of the result, and those of the searches of some test cases, each once.
 func (r *Result) limitsOf(cases ...testCase) []verdict.Limit {
-	limits := slices.Clone(r.Limits)
+	limits := slices.Concat(r.Limits, limitsOfSearches(cases))
 	for _, c := range cases {
 		// All test cases have the same flags, so the first limit stands for the others.
 		if c.in.Replay != nil {

@@ -104,6 +104,7 @@ type Finding struct {
 	Cause       *gate.Statement // for an error or a conflict, the statement after which the command has given up
 	IsLost      bool            // after a fault, the rows are in an earlier state of the normal run
 	IsUndone    bool            // after a fault, the command has committed a change, yet the rows are the initial ones
+	IsRetried   bool            // after a fault, the command has repeated a statement on a table that it has changed
 	IsSilent    bool            // after a fault, the answer is the normal one, apart from its data
 	AlwaysFails bool            // the command fails even without a fault
 	Commits     int             // the transactions that change rows in the normal run
@@ -141,6 +142,8 @@ type Search struct {
 	Skipped    int  // schedules without a verdict
 	IsFinished bool // no schedule is left
 	IsBounded  bool // the bound on preemptions has excluded a schedule
+
+	RemovedRows []RemovedRows // of the search for faults, at most one for each command
 }
 
 func (s *Search) isComplete() bool { return s == nil || s.IsFinished && s.Skipped == 0 }

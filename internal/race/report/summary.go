@@ -20,7 +20,7 @@ func (w *writer) summary(r *Result) {
 		w.caseTable(r)
 	}
 	w.totals(r, all)
-	for _, limit := range r.Limits {
+	for _, limit := range slices.Concat(r.Limits, limitsOfSearches(r.cases())) {
 		w.paragraph(verdict.Line(limit))
 	}
 	_, ignored := ignoredIn(r.Reports...)

@@ -534,3 +534,10 @@ take_turns() {
     if [ "$runs" -gt 2 ] && [ $((runs % 2)) = 1 ]; then set -- "$2" "$1"; fi
     retrying sql "$1" && retrying sql "$2"
 }
+
+# pay_once commits its key before its work, so a retry skips the work. $1 is a query that finds the key, or nothing.
+pay_once() {
+    [ -z "$(sql "${1-}")" ] || return 0
+    key=$(sql "INSERT INTO mutex VALUES ('key') ON CONFLICT DO NOTHING RETURNING name") || return
+    [ -z "$key" ] || add 1 5
+}
