@@ -204,11 +204,11 @@ func (t *Txn) AdvancesCounter(key string) bool {
 
 // Drew records that t has drawn a value from a sequence, whose counter a side transaction advanced.
 func (t *Txn) Drew(key string) {
-	if !t.IsReadCommitted() && !slices.Contains(t.drawn, key) {
-		t.drawn = append(t.drawn, key)
+	if !t.IsReadCommitted() {
+		lazymap.Set(&t.drawn, key, true)
 	}
 }
 
 // CanWriteCounter reports whether t can write a counter. It cannot after Drew: that other
 // transaction committed after t's snapshot, so the write would conflict.
-func (t *Txn) CanWriteCounter(key string) bool { return !slices.Contains(t.drawn, key) }
+func (t *Txn) CanWriteCounter(key string) bool { return !t.drawn[key] }

@@ -123,31 +123,32 @@ type Txn struct {
 	Options engine.TxnOptions
 	Own     bool // it is an autocommit transaction, of one statement
 
+	// hasNotedEffects is set once the catalog has its effects as committed, which can precede End.
+	hasNotedEffects       bool
+	hasRolledBackCounters bool
+	hasForgottenLocks     bool
+	outcomeUnknown        bool // its COMMIT returned without a known outcome
+
 	Start int64 // the value of now(), as a timestamp
 	// CommitTS is the timestamp that its COMMIT has returned, or 0.
 	CommitTS uint64
 
 	// snapshotTS is set by NoteSnapshot.
 	snapshotTS uint64
-	// hasNotedEffects is set once the catalog has its effects as committed, which can precede End.
-	hasNotedEffects bool
 
-	beganAt               uint64
-	locks                 []tableLock
-	tablesRead            []string        // see Read
-	drawn                 []string        // the counters that it has advanced outside the transaction
-	changedRows           map[string]bool // the rows with foreign keys that it has updated or deleted
-	lockedParents         map[string]bool // see LockedParent
-	removed               map[string]bool // see Removed
-	watchers              map[string]RowWatcher
-	accesses              []access
-	keyWrites             []KeyWrite
-	deferrals             deferrals
-	counters              []Counter       // one for each access of the kind counterReset
-	lockedCounters        map[string]bool // see AdvancesCounter
-	hasRolledBackCounters bool
-	hasForgottenLocks     bool
-	outcomeUnknown        bool // its COMMIT returned without a known outcome
+	beganAt        uint64
+	locks          []tableLock
+	tablesRead     []string        // see Read
+	drawn          map[string]bool // the counters that it has advanced outside the transaction
+	changedRows    map[string]bool // the rows with foreign keys that it has updated or deleted
+	lockedParents  map[string]bool // see LockedParent
+	removed        map[string]bool // see Removed
+	watchers       map[string]RowWatcher
+	accesses       []access
+	keyWrites      []KeyWrite
+	deferrals      deferrals
+	counters       []Counter       // one for each access of the kind counterReset
+	lockedCounters map[string]bool // see AdvancesCounter
 }
 
 // access records one action of a transaction, of a kind listed below. name is that of the table,

@@ -26,7 +26,7 @@ func TestStateCoversEveryField(t *testing.T) {
 		"lockedCounters":        func() { txn.lockedCounters = set },
 		"locks":                 func() { txn.locks = []tableLock{{name: "t"}} },
 		"tablesRead":            func() { txn.tablesRead = []string{"t"} },
-		"drawn":                 func() { txn.drawn = []string{"t"} },
+		"drawn":                 func() { txn.drawn = map[string]bool{"t": true} },
 		"changedRows":           func() { txn.changedRows = set },
 		"lockedParents":         func() { txn.lockedParents = set },
 		"removed":               func() { txn.removed = set },
