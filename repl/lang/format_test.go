@@ -330,7 +330,7 @@ func checkRoundTrip(t interface{ Fatalf(string, ...any) }, s Statement) {
 	}
 }
 
-// withoutPositions clears the positions in a SQL statement, which differ in its canonical text.
+// withoutPositions clears the positions in a SQL statement and their source, which differ in its canonical text.
 func withoutPositions(s Stmt) Stmt {
 	clearPositions(reflect.ValueOf(s))
 	return s
@@ -347,6 +347,9 @@ func clearPositions(v reflect.Value) {
 	case reflect.Struct:
 		if v.Type() == reflect.TypeFor[parse.Pos]() {
 			v.SetZero()
+		}
+		if v.Type() == reflect.TypeFor[parse.Statement]() {
+			v.FieldByName("Source").SetZero()
 		}
 		for i := range v.NumField() {
 			if v.Type().Field(i).IsExported() {
