@@ -1,9 +1,11 @@
 package grade
 
 import (
+	"fmt"
 	"slices"
 
 	"conclave/engine"
+	"conclave/engine/errcode"
 	"conclave/engine/view"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
@@ -13,30 +15,47 @@ import (
 )
 
 // What a student has set in motion can continue after the submission, as the rubric advances time or repairs the
-// cluster. SCAN sees those consequences, so the event log has them too, but never the rubric's own actions:
+// cluster. SCAN sees those consequences, so the event log has them too, but never those of the rubric's own actions
+// or of the set-up alone:
 //
 //	event                                      is the student's
 //	of a transaction of the submission         unless the rubric or the clean-up has ended it
-//	of a later transaction                     if a saga or a service has begun it, and the rubric did not ask for that
-//	an election, a torn tail, a removed node   until the rubric disturbs the cluster itself
+//	of a later transaction                     if it belongs to the student's saga or service, or is the reaction
+//	                                           of the set-up's service to a transaction of the student
+//	of a transaction of the set-up             if the student has continued it, or else as the next row
+//	an election, a torn tail, a removed node   if the student has disturbed the cluster, until the rubric does
 //	any other, such as a recovery              never
 
-// rubricActions is what the rubric has done since the submission.
-type rubricActions struct {
-	// jobOwners has the sessions in which it has run a saga, and the services that it has declared.
+// author says who has caused a transaction, or is running statements.
+type author int
+
+const (
+	bySetup author = iota
+	byStudent
+	byRubric
+)
+
+// actions is what the student has done, or what the rubric has done since the submission.
+type actions struct {
+	// jobOwners has the sessions in which the author has run a saga, and the services that it has declared.
 	jobOwners []string
-	// hasDisturbed means that it has injected a fault, or has changed the ranges or their leaders.
+	// hasDisturbed means that the author has injected a fault, has repaired one of the set-up, or has changed the
+	// ranges or their leaders.
 	hasDisturbed bool
 }
 
-// note takes a result of one of the rubric's statements.
-func (a *rubricActions) note(r *session.Result) {
+// note takes a result of one of the author's statements.
+func (a *actions) note(r *session.Result) {
+	isRefused := r.Error != nil && r.Txn == "" && !errcode.IsTransient(r.Error.Code)
+	if isRefused || isLate(r) {
+		return
+	}
 	switch st := r.Stmt.(type) {
 	case lang.Saga, lang.Do, lang.SagaEnd, lang.SagaCancel:
-		a.jobOwners = append(a.jobOwners, r.Session)
+		a.addJobOwner(r.Session)
 	case lang.When:
-		a.jobOwners = append(a.jobOwners, st.Name)
-	case lang.Recover, lang.Heal, lang.KillClear:
+		a.addJobOwner(st.Name)
+	case lang.Recover, lang.Heal, lang.KillClear: // noteRepairs judges these by their effect
 	case lang.Split:
 		a.hasDisturbed = true
 	default:
@@ -44,6 +63,51 @@ func (a *rubricActions) note(r *session.Result) {
 			a.hasDisturbed = true
 		}
 	}
+}
+
+func (a *actions) addJobOwner(name string) {
+	if !slices.Contains(a.jobOwners, name) {
+		a.jobOwners = append(a.jobOwners, name)
+	}
+}
+
+// faults identifies the faults that outlast the clean-up: each node that is down, and the partition.
+func (l *eventLog) faults() []string {
+	live := l.cluster.LiveNodes()
+	isLive := func(node string) bool { return slices.Contains(live, node) }
+	faults := slices.DeleteFunc(slices.Clone(l.cluster.NodeNames()), isLive)
+	if groups, _ := l.cluster.Network(); len(groups) > 0 {
+		faults = append(faults, fmt.Sprint(groups))
+	}
+	return faults
+}
+
+// noteRepairs attributes to a the faults of the set-up that have ended since its last call.
+func (l *eventLog) noteRepairs(a *actions) {
+	if len(l.setupFaults) == 0 {
+		return
+	}
+	faults, numBefore := l.faults(), len(l.setupFaults)
+	l.setupFaults = slices.DeleteFunc(l.setupFaults, func(f string) bool { return !slices.Contains(faults, f) })
+	if len(l.setupFaults) < numBefore {
+		a.hasDisturbed = true
+	}
+}
+
+// isAfterStudentsFault reports whether the nodes' own work, such as an election or an inquiry, is the student's.
+func (l *eventLog) isAfterStudentsFault() bool {
+	return l.student.hasDisturbed && !l.rubric.hasDisturbed
+}
+
+// follows reports whether the log takes the further events of a transaction. t may be nil.
+func (l *eventLog) follows(t *loggedTxn) bool {
+	switch {
+	case t == nil:
+		return false
+	case t.author == bySetup:
+		return l.phase != byRubric || l.isAfterStudentsFault()
+	}
+	return t.author == byStudent
 }
 
 // The events outside any transaction with which the nodes react to a fault.
@@ -65,7 +129,7 @@ func (l *eventLog) recordCleanUp(sess *session.Sessions, late []session.Result) 
 		// The clean-up also cancels a saga's waiting statement.
 		e := &trace[i]
 		if t := l.txns[phrase.Txn(e.Txn)]; t != nil && e.ReplyType() == view.ReplyRolledBack {
-			t.isRubrics = true
+			t.author = byRubric
 		}
 	}
 	l.addConsequences(sess, trace, late)
@@ -83,17 +147,16 @@ func (l *eventLog) recordConsequences(sess *session.Sessions, results []session.
 		if _, isLoad := r.Stmt.(lang.Load); isLoad { // the rubric's own transactions have filled the trace
 			l.hasGap = hadGap
 		}
-		if !isLate(r) {
-			l.rubric.note(r)
-		}
+		l.rubric.note(r)
 	}
+	l.noteRepairs(&l.rubric)
 	l.addConsequences(sess, trace, results)
 }
 
 // addConsequences adds those of a statement's trace events and results that are the student's.
 func (l *eventLog) addConsequences(sess *session.Sessions, trace []engine.TraceView, results []session.Result) {
 	for i := range trace {
-		l.markRubricsTxn(sess, &trace[i])
+		l.attribute(sess, &trace[i])
 	}
 	for i := range trace {
 		if e := &trace[i]; l.isConsequence(e) {
@@ -102,16 +165,20 @@ func (l *eventLog) addConsequences(sess *session.Sessions, trace []engine.TraceV
 	}
 	for i := range results {
 		r := &results[i]
-		if t := l.txns[r.Txn]; t != nil && !t.isRubrics && isLate(r) {
+		if isLate(r) && l.follows(l.txns[r.Txn]) {
 			l.addResult(sess, r)
 			l.isStale = true
 		}
 	}
+	// After the rubric's next fault, the outcomes of the set-up's transactions are no longer read.
+	if l.isAfterStudentsFault() {
+		l.update()
+	}
 }
 
-// markRubricsTxn marks the transaction of e if e shows that the rubric has begun it, or ends it as ROLLBACK,
-// COMMIT PREPARED and RESOLVE do.
-func (l *eventLog) markRubricsTxn(sess *session.Sessions, e *engine.TraceView) {
+// attribute finds the author of a transaction that begins with e, an event after the submission. A transaction
+// becomes the rubric's if e shows that the rubric ends it, as ROLLBACK, COMMIT PREPARED and RESOLVE do.
+func (l *eventLog) attribute(sess *session.Sessions, e *engine.TraceView) {
 	if e.Txn == 0 {
 		return
 	}
@@ -120,23 +187,30 @@ func (l *eventLog) markRubricsTxn(sess *session.Sessions, e *engine.TraceView) {
 	// A ROLLBACK can come too late, so it counts only by its reply.
 	isEnding := e.Statement() == "COMMIT" || e.ReplyType() == view.ReplyRolledBack
 	switch t := l.txns[name]; {
-	case t == nil && isJob && !slices.Contains(l.rubric.jobOwners, sess.Owner(e.Txn)):
+	case t == nil && isJob && l.isStudentsJob(sess, e.Txn):
+		l.txns[name] = newLoggedTxn(sess, e.Txn, byStudent)
 	case t == nil:
-		l.txns[name] = &loggedTxn{id: e.Txn, isRubrics: true}
+		l.txns[name] = &loggedTxn{id: e.Txn, author: byRubric}
 	case isEnding && !isJob, e.EventKind() == engine.TraceResolved:
-		t.isRubrics = true
+		t.author = byRubric
 	}
+}
+
+// isStudentsJob reports whether the student has caused txn, which a saga or a service has just begun.
+func (l *eventLog) isStudentsJob(sess *session.Sessions, txn uint64) bool {
+	owner := sess.Owner(txn)
+	if slices.Contains(l.rubric.jobOwners, owner) {
+		return false
+	}
+	cause := l.txns[phrase.Txn(sess.Tooling().JobCause(txn))]
+	return slices.Contains(l.student.jobOwners, owner) || l.follows(cause)
 }
 
 // isConsequence reports whether an event after the submission is the student's.
 func (l *eventLog) isConsequence(e *engine.TraceView) bool {
 	if e.Txn != 0 {
-		t := l.txns[phrase.Txn(e.Txn)]
-		if t == nil { // a job has just begun it
-			return true
-		}
-		return !t.isRubrics && e.Statement() != "ROLLBACK"
+		return l.follows(l.txns[phrase.Txn(e.Txn)]) && e.Statement() != "ROLLBACK"
 	}
 	isReaction := slices.Contains(reactionOps, e.Event) || slices.Contains(reactionMessages, e.MessageType())
-	return isReaction && !l.rubric.hasDisturbed
+	return isReaction && l.isAfterStudentsFault()
 }

@@ -1,6 +1,8 @@
 package grade
 
 import (
+	"fmt"
+	"math/rand/v2"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -104,6 +106,86 @@ func TestEventsExcludeTheRubric(t *testing.T) {
 		{"election", "CLUSTER REPLICAS 3", "NODES", "KILL n1; ADVANCE 5s\nNO EVENT op=crash | op=elected | message=ELECT"},
 		{"new cluster", "", "PUT a 1", "RESET; PUT b 1; PUT b 2; PUT b 3\nEVENT key=a outcome=committed\nNO EVENT key=b"},
 	})
+}
+
+const (
+	shipping      = "WHEN ship PREFIX order/ DO PUT shipped/{key} yes\nWHEN bill PREFIX shipped/ DO PUT bill 1"
+	expiringSaga  = "PUT kim 1\ny: SAGA s TIMEOUT 1s; DO PUT kim 2 UNDO PUT kim 7"
+	setupInDoubt  = transferOnN3 + "\nKILL n3 AT decision.logged; alice: COMMIT => ERROR OUTCOME_UNKNOWN"
+	setupAtABreak = transferOnN3 + "\nBREAK decision.logged; alice: COMMIT"
+)
+
+func TestSetupsWorkCountsOnlyIfTheStudentCausedIt(t *testing.T) {
+	const (
+		billed     = "\nGET bill => 1\nEVENT op=write key=shipped/* outcome=committed\nEVENT op=write key=bill"
+		notBilled  = "\nGET bill => 1\nNO EVENT key=shipped/* | key=bill"
+		applied    = "\nGET bob => 3\nEVENT op=decision.applied session=alice outcome=committed"
+		notApplied = "\nGET bob => 3\nNO EVENT op=decision.applied session=alice"
+		lateOrder  = "KILL n1 AT decision.logged; BEGIN ON n1; PUT order/1 1; PUT zoe 1; COMMIT"
+	)
+	wantPasses(t, []taskCase{
+		{"rubric's write", shipping, "PUT a 1", "PUT order/1 1" + notBilled},
+		{"student's write", shipping, lateOrder, "NO EVENT key=bill\nRECOVER ALL; ADVANCE 1s" + billed},
+		{"stopped service", shipping + "\nKILL ship", "PUT order/1 1", "RECOVER ship" + billed},
+		{"set-up's write", shipping + "\nKILL ship; PUT order/1 1", "PUT a 1", "RECOVER ship" + notBilled},
+		{"both writes", shipping, "KILL ship; PUT order/1 1", "PUT order/2 1; RECOVER ship" + billed +
+			"\nNO EVENT key=shipped/order/2 | key=shipped/2"},
+		{"student's service", shipping, "WHEN mine PREFIX in/ DO PUT order/1 1", "PUT in/1 1" + billed},
+		{"refused service", shipping, "PUT a 1\nWHEN ship PREFIX x DO PUT y 1", "PUT order/1 1" + notBilled},
+		{"rubric's service", shipping, "PUT in/0 1", "WHEN r PREFIX in/ DO PUT order/1 1; PUT in/1 1" + notBilled},
+		{"set-up's saga", expiringSaga, "PUT a 1; KILL n1", "ADVANCE 2s; GET kim => 7\nNO EVENT op=write value=7"},
+		{"continued saga", expiringSaga, "y: DO PUT a 1 UNDO PUT a 0", "ADVANCE 2s\nEVENT op=write key=kim value=7"},
+		{"in doubt", setupInDoubt, "ADVANCE 1s", "RECOVER ALL; ADVANCE 1s" + notApplied},
+		{"in doubt, and another fault", setupInDoubt, "KILL n2", "RECOVER ALL; ADVANCE 1s" + notApplied},
+		{"student's repair", setupInDoubt + "; PARTITION n3; RECOVER n3", "AUTO OFF; HEAL", "ADVANCE 5s" + applied},
+		{"student's crash", setupAtABreak, "KILL n3", "RECOVER ALL; ADVANCE 1s" + applied},
+		{"paused", setupAtABreak, "NODES", "ADVANCE 1s" + notApplied},
+		{"election", "CLUSTER REPLICAS 3\nPUT bob 1; AUTO OFF; KILL n1", "HEAL",
+			"EVENT op=crash at=$k\nADVANCE 5s\nNO EVENT op=elected after=$k"},
+	})
+}
+
+// A student who does nothing causes nothing: no statement of the rubric adds an event, or changes one.
+func TestEmptySubmissionHasOnlyTheSetupsEvents(t *testing.T) {
+	t.Parallel()
+	clusters := []string{"CLUSTER", "CLUSTER REPLICAS 3", "CLUSTER LATENCY 1ms"}
+	work := []string{
+		shipping, shipping + "\nKILL ship; PUT order/1 1", expiringSaga, "z: BEGIN; PUT p 1; PREPARE p",
+		"x: BEGIN; LOCK a\nw: PUT a 1", "AFTER 1s PUT order/2 1",
+	}
+	endings := []string{
+		"NODES", "KILL n1", "PARTITION n2", "AUTO OFF; KILL n2", setupAtABreak, setupInDoubt,
+	}
+	tasks := []string{
+		"PUT order/3 1", "ADVANCE 2s", "RECOVER ALL", "HEAL", "RECOVER ship", "COMMIT PREPARED p", "KILL n2", "AUTO ON",
+		"y: SAGA CANCEL", "SCAN",
+	}
+	const numSeeds = 100
+	numValid := 0
+	for seed := range uint64(numSeeds) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		pick := func(list []string) string { return list[random.IntN(len(list))] + "\n" }
+		src := pick(clusters) + pick(work) + pick(endings) + taskHeader
+		for range 6 {
+			src += pick(tasks)
+		}
+		r := parse(t, src+"EVENT message=READ")
+		setupOnly, err := r.start(session.Config{})
+		if err != nil { // the ending makes the work fail
+			continue
+		}
+		numValid++
+		graded, _ := r.start(session.Config{})
+		setupOnly.log.endSubmission(setupOnly.sess)
+		graded.grade("me.kv", nil, session.ReadScript)
+		graded.log.update()
+		if got, want := fmt.Sprint(graded.log.events), fmt.Sprint(setupOnly.log.events); got != want {
+			t.Fatalf("seed %d:\n%s\ngot  %s\nwant %s", seed, src, got, want)
+		}
+	}
+	if numValid < numSeeds/2 {
+		t.Errorf("only %d of %d set-ups are valid", numValid, numSeeds)
+	}
 }
 
 func TestEventMatchesMessages(t *testing.T) {

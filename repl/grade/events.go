@@ -76,7 +76,11 @@ type eventLog struct {
 
 	// cluster is the one on which the submission runs. A task may replace that of the sessions.
 	cluster *engine.Cluster
-	rubric  rubricActions
+
+	phase           author // of the statements that are running
+	student, rubric actions
+	// setupFaults are the faults that the set-up has left, and that have not been repaired since.
+	setupFaults []string
 
 	hasMessages bool // some pattern of the rubric asks for messages
 	hasGap      bool // the trace has dropped events before they were read
@@ -97,9 +101,9 @@ type loggedTxn struct {
 	scanSeq              uint64     // the reply to its latest scan
 	unknownSeq           uint64     // when its client was told that the outcome is unknown, or 0
 
-	hasCommitEvent bool
-	// isRubrics means that the rubric has begun or ended the transaction. The log ignores it from then on.
-	isRubrics bool
+	hasBeginEvent, hasCommitEvent bool
+	// author has begun the transaction, or has taken it over. It decides whether the log follows the transaction.
+	author author
 
 	writes     map[string][]*event // the writes of each key that are not undone, oldest first
 	savepoints map[string]uint64   // the seq of each savepoint
@@ -127,6 +131,10 @@ func (l *eventLog) record(sess *session.Sessions, r *session.Result) {
 	}
 	l.recordTrace(sess)
 	l.addResult(sess, r)
+	if l.phase == byStudent {
+		l.student.note(r)
+		l.noteRepairs(&l.student)
+	}
 }
 
 // recordTrace adds all trace events since its last call.
@@ -206,8 +214,8 @@ func (l *eventLog) readTrace() (trace []engine.TraceView) {
 	return trace
 }
 
-func newLoggedTxn(sess *session.Sessions, id uint64) *loggedTxn {
-	t := &loggedTxn{id: id, session: sess.Owner(id),
+func newLoggedTxn(sess *session.Sessions, id uint64, by author) *loggedTxn {
+	t := &loggedTxn{id: id, session: sess.Owner(id), author: by,
 		writes: map[string][]*event{}, savepoints: map[string]uint64{}, reads: map[string][]*event{}}
 	if strings.HasPrefix(sess.Tooling().JobKey(id), saga.Key("")) {
 		t.mode = "saga"
@@ -219,11 +227,16 @@ func (l *eventLog) addTraced(sess *session.Sessions, e *engine.TraceView) {
 	c := cells{colOp: e.Event, colTxn: phrase.Txn(e.Txn), colNode: e.Node, colKey: e.Key()}
 	t := l.txns[c[colTxn]]
 	if t == nil {
-		t = newLoggedTxn(sess, e.Txn)
-		if e.Txn != 0 {
-			l.txns[c[colTxn]] = t
-			l.add(e.Seq, cells{colOp: "begin", colTxn: c[colTxn], colNode: e.Node})
-		}
+		t = newLoggedTxn(sess, e.Txn, l.phase)
+	}
+	if e.Txn != 0 && !t.hasBeginEvent {
+		t.hasBeginEvent = true
+		l.txns[c[colTxn]] = t
+		l.add(e.Seq, cells{colOp: "begin", colTxn: c[colTxn], colNode: e.Node})
+	}
+	isContinued := e.EventKind() == engine.TraceSubmit || e.EventKind() == engine.TraceResolved
+	if isContinued && l.phase == byStudent {
+		t.author = byStudent
 	}
 	switch {
 	case e.Message != 0:
@@ -310,6 +323,16 @@ func (l *eventLog) addReply(e *engine.TraceView, t *loggedTxn, c cells) {
 	}
 }
 
+// beginSubmission must be called between the set-up and the submission. l may be nil.
+func (l *eventLog) beginSubmission(sess *session.Sessions) {
+	if l == nil {
+		return
+	}
+	l.recordTrace(sess)
+	l.setupFaults = l.faults()
+	l.phase = byStudent
+}
+
 // endSubmission must be called between the submission and its clean-up.
 func (l *eventLog) endSubmission(sess *session.Sessions) {
 	l.recordTrace(sess)
@@ -317,6 +340,11 @@ func (l *eventLog) endSubmission(sess *session.Sessions) {
 	l.names = sess.Tooling().Names()
 	l.isStale = true
 	l.update()
+	// A crash point of the set-up may have fired in one of the student's statements.
+	if len(l.faults()) > len(l.setupFaults) {
+		l.student.hasDisturbed = true
+	}
+	l.phase = byRubric
 }
 
 // update completes the columns of the events with what is known now. It changes the events in place, so
@@ -328,7 +356,7 @@ func (l *eventLog) update() {
 	l.isStale = false
 	if h := l.cluster.History(); h != nil {
 		for i := range h.Txns {
-			if t := l.txns[phrase.Txn(h.Txns[i].ID)]; t != nil && !t.isRubrics {
+			if t := l.txns[phrase.Txn(h.Txns[i].ID)]; l.follows(t) {
 				l.updateTxn(t, &h.Txns[i])
 			}
 		}

@@ -165,6 +165,7 @@ func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, 
 	a.result.File = file
 	a.readFile = a.shared.after(readFile)
 	options := session.SandboxOptions{KeepsInvariants: a.rubric.asksForInvariant()}
+	a.log.beginSubmission(a.sess)
 	late := a.sess.Tooling().Sandbox(options, func() {
 		a.runSubmission(src)
 		if a.log != nil {

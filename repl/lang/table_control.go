@@ -199,6 +199,7 @@ var checkRows = []Row{
 			"outcome, the running or the next statement returns it. CHECK fails while the sum is wrong. " +
 			"If the sum is wrong already, the invariant is set, with that error. CLUSTER drops it, and so " +
 			"does RESET unless it holds on the new cluster. " +
+			"In grading, a student's own ends with the submission, unless a task expects ERROR INVARIANT: see HELP EVENT. " +
 			"Put white space around the =.",
 		Example: "PUT ann 10; PUT bob 20; INVARIANT money SUM KEYS ann bob = 30"},
 	{Form: "EXPLORE file [CRASHES n] [DROPS n] [DUPS n] [DELAYS n] [EXPECT] [TOGETHER]",

@@ -30,6 +30,8 @@ type turnState struct {
 	jobs   *background.Runner
 	// jobKeys maps each transaction of a job to the job's key. It is empty without KeepsWholeHistory.
 	jobKeys owners
+	// jobCauses maps each of those transactions to its Tooling.JobCause.
+	jobCauses map[uint64]uint64
 
 	published *service.Feed // the subscriber's feed
 }

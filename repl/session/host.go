@@ -96,7 +96,7 @@ func (h *host) KeyGuard(txn Txn) keyguard.Guard {
 	return h.sessions().keyGuardWith(new(builtin.Env), txn)
 }
 
-func (h *host) BeginJobTxn(c *stmt.Client, key string, retryOf uint64) (
+func (h *host) BeginJobTxn(c *stmt.Client, key string, cause, retryOf uint64) (
 	txn Txn, note string, err error,
 ) {
 	s := h.sessions()
@@ -113,6 +113,7 @@ func (h *host) BeginJobTxn(c *stmt.Client, key string, retryOf uint64) (
 		s.recordOwner(c, txn)
 		if s.config.Tooling.KeepsWholeHistory {
 			s.jobKeys.add(txn.ID(), key)
+			s.addJobCause(txn.ID(), cause)
 		}
 	}
 	return txn, note, err
@@ -121,6 +122,17 @@ func (h *host) BeginJobTxn(c *stmt.Client, key string, retryOf uint64) (
 // JobKey returns the key in which the saga or service that has begun txn keeps its state, or "" for
 // any other transaction. It needs ToolingConfig.KeepsWholeHistory.
 func (t Tooling) JobKey(txn uint64) string { return t.sessions.jobKeys.of(txn) }
+
+func (s *Sessions) addJobCause(txn, cause uint64) {
+	if s.jobCauses == nil {
+		s.jobCauses = map[uint64]uint64{}
+	}
+	s.jobCauses[txn] = cause
+}
+
+// JobCause returns the transaction to whose change a service reacts in txn, or 0 if txn is no reaction.
+// It needs ToolingConfig.KeepsWholeHistory.
+func (t Tooling) JobCause(txn uint64) uint64 { return t.sessions.jobCauses[txn] }
 
 func (h *host) SagaReturned(run *background.SagaRun) {
 	w := h.waiting[run]

@@ -26,7 +26,8 @@ type job struct {
 	program once.Program
 	owner   interface{ jobDone() } // nil for a probe
 	client  *stmt.Client
-	number  int // its place in the order in which the jobs started, from 1
+	number  int    // its place in the order in which the jobs started, from 1
+	cause   uint64 // the transaction to whose change it reacts, or 0
 
 	loop       retry.Loop
 	txn        backend.Txn       // of the current or latest attempt
@@ -199,7 +200,7 @@ func (j *job) Begin() error {
 	if j.failures == 0 {
 		j.began = j.attemptAt
 	}
-	txn, note, err := j.runner.Host.BeginJobTxn(j.client, j.program.Key(), j.firstTxn)
+	txn, note, err := j.runner.Host.BeginJobTxn(j.client, j.program.Key(), j.cause, j.firstTxn)
 	j.note = note
 	if err == nil {
 		j.txn, j.firstTxn = txn, cmp.Or(j.firstTxn, txn.ID())

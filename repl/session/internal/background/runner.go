@@ -29,8 +29,9 @@ import (
 // Host is what a Runner needs from the sessions.
 type Host interface {
 	// BeginJobTxn begins a transaction for c that reads key first. note is not empty if a node other
-	// than c's home coordinates it. retryOf is engine.TxnOptions.RetryOf.
-	BeginJobTxn(c *stmt.Client, key string, retryOf uint64) (_ backend.Txn, note string, err error)
+	// than c's home coordinates it. cause is the transaction to whose change it reacts, or 0. retryOf
+	// is engine.TxnOptions.RetryOf.
+	BeginJobTxn(c *stmt.Client, key string, cause, retryOf uint64) (_ backend.Txn, note string, err error)
 	// KeyGuard returns the guard of a job's writes in txn.
 	KeyGuard(txn backend.Txn) keyguard.Guard
 	// Settle runs events until no foreground work remains and k, if not nil, is done or blocked.

@@ -189,7 +189,7 @@ func (r *Runner) React() {
 			r.stopCycle(cycle)
 			continue
 		}
-		c.reaction, c.job = next, &job{program: next, owner: c, client: c.client}
+		c.reaction, c.job = next, &job{program: next, owner: c, client: c.client, cause: next.Change.Txn}
 		r.start(c.job)
 		i = -1 // start again from the first service
 	}
