@@ -28,6 +28,18 @@ func (l SetupTransaction) Message() string {
 	return subject + " ran once, as set-up: to explore a transaction, give it a session of its own"
 }
 
+// DroppedInvariant means that a statement of the set-up has dropped an invariant of the script.
+type DroppedInvariant struct {
+	notChecked
+	Name string
+	By   Statement // a RESET or a CLUSTER
+}
+
+// Message implements Limit.
+func (l DroppedInvariant) Message() string {
+	return fmt.Sprintf("invariant %s was not checked, because %v drops it: declare it after that statement", l.Name, l.By)
+}
+
 // AlwaysFails means that a statement has succeeded in no order, so its effects were not explored.
 type AlwaysFails struct {
 	notChecked

@@ -87,7 +87,7 @@ func (l SkippedStatement) Message() string {
 type UnusedSettings struct {
 	noEffect
 	Checker    string   // EXPLORE or COMPARE
-	Statements []string // each a SET or a CLUSTER
+	Statements []string // each a SET, a CLUSTER or an INVARIANT
 }
 
 // Message implements Limit.

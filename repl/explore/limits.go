@@ -12,8 +12,8 @@ import (
 // This file finds the limits of a search without a violation: the parts of the script about which its
 // verdict says less than it seems to.
 
-// verdictLimits returns the limits of the search. A violation has only those of its settings, because its
-// counterexample proves it.
+// verdictLimits returns the limits of the search. A violation has only those of its settings and
+// invariants, because its counterexample proves it.
 func (s *search) verdictLimits() []verdict.Limit {
 	if s.violation != "" {
 		return s.setLimits
@@ -67,6 +67,20 @@ func (p *Program) setupLimits() []verdict.Limit {
 	}
 	txns[0].NumMore = len(txns) - 1
 	return []verdict.Limit{txns[0]}
+}
+
+// droppedInvariants lists the invariants that the setup has dropped, and has not declared again.
+type droppedInvariants []verdict.DroppedInvariant
+
+// update takes a statement of the setup, and the names of the invariants before and after it.
+func (d *droppedInvariants) update(st lang.Statement, before, after []string) {
+	*d = slices.DeleteFunc(*d, func(l verdict.DroppedInvariant) bool { return slices.Contains(after, l.Name) })
+	for _, name := range before {
+		if !slices.Contains(after, name) {
+			by := verdict.Statement{Text: lang.Keyword(st.Node), Line: st.Pos.Line}
+			*d = append(*d, verdict.DroppedInvariant{Name: name, By: by})
+		}
+	}
 }
 
 // failureLimits returns a limit for each statement of a thread that never succeeds, unless the script

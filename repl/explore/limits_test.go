@@ -56,6 +56,11 @@ func TestVerdictStatesItsLimit(t *testing.T) {
 			"main's BEGIN to COMMIT in line 2 ran once, as set-up"},
 		{"BEGIN\nROLLBACK\nBEGIN; COMMIT\na: GET bob", Options{}, "ROLLBACK in lines 1 to 2 and 1 more transaction ran"},
 		{"MSET bob 1 zoe 1\na: GET bob", Options{}, ""},
+
+		{"PUT a 5; INVARIANT m SUM = 5\nRESET\nx: INCR a 1", Options{}, "invariant m was not checked, because RESET in line 2"},
+		{"INVARIANT m SUM = 0\nCLUSTER NODES 2\nx: PUT a 2", Options{}, "because CLUSTER in line 2 drops it"},
+		{"INVARIANT m SUM = 0\nRESET\nx: GET a", Options{}, ""},
+		{"INVARIANT m SUM = 0\nCLUSTER\nINVARIANT m SUM = 0\nx: GET a", Options{}, ""},
 		{mainPair + "; COMMIT", Options{Crashes: 1}, ""},
 
 		{"SET dialect postgres\nCREATE TABLE t (id INT PRIMARY KEY, p INT); INSERT INTO t VALUES (1, 1), (2, 9);\n" +

@@ -54,7 +54,7 @@ type stepInfo struct {
 	unsynced      int                 // unsynced records at the transition's crash, or -1
 	immediate     []engine.Transition // the zero-delay transitions that followed it
 	results       []session.Result
-	setLimits     []verdict.Limit // of the SETs of the setup
+	setLimits     []verdict.Limit // of the SETs and the invariants of the setup
 
 	// Reused buffers.
 	text       []byte
@@ -108,7 +108,9 @@ func (p *Program) start(o runOptions) (*runner, error) {
 	}
 	run := &runner{program: p, sessions: s, threads: make([]threadState, len(p.threads)), runOptions: o}
 	run.stepInfo = new(stepInfo)
+	var dropped droppedInvariants
 	for _, st := range slices.Concat(setup, p.syncStatements(o)) {
+		before := s.Tooling().InvariantNames()
 		for _, r := range s.Execute(st, session.Place{File: p.Name}) {
 			if r.Status == session.Waiting || r.Error != nil {
 				return nil, fmt.Errorf("%s:%d: %w: %s returns %s", p.Name, st.Pos.Line, errSetup,
@@ -122,6 +124,10 @@ func (p *Program) start(o runOptions) (*runner, error) {
 				run.checkExpectations(&st, &r)
 			}
 		}
+		dropped.update(st, before, s.Tooling().InvariantNames())
+	}
+	for _, limit := range dropped {
+		run.setLimits = append(run.setLimits, limit)
 	}
 	s.Tooling().FreezeDeadlines()
 	run.cluster = s.Cluster()

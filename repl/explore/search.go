@@ -93,7 +93,7 @@ type search struct {
 	goals    *goalSet // nil unless this is a search for examples
 	// terminalLimits has the limits of the first terminal state that has the most.
 	terminalLimits []verdict.Limit
-	setLimits      []verdict.Limit // of the SETs of the setup
+	setLimits      []verdict.Limit // of the SETs and the invariants of the setup
 	unfinished     unfinished      // in the terminal states so far
 
 	allPoints       bool // for tests: also crash at redundant points

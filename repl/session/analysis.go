@@ -15,10 +15,11 @@ import (
 // analyzer runs EXPLORE, COMPARE and SCHEDULE. They create scratch clusters, and never touch the
 // current one.
 type analyzer struct {
-	config    Config
-	settings  settings.Settings
-	topology  settings.Topology
-	cancelled func() bool
+	config     Config
+	settings   settings.Settings
+	topology   settings.Topology
+	invariants []lang.Invariant // the user's, on the current cluster
+	cancelled  func() bool
 }
 
 // Explored is the result of the model checker.

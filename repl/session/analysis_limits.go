@@ -35,8 +35,8 @@ func (s *Sessions) chosenSettings() settings.Settings {
 	return chosen
 }
 
-// warnOfUnused names the user's SETs and CLUSTER, except those that the script or the configurations
-// of COMPARE replace anyway.
+// warnOfUnused names the user's SETs, CLUSTER and invariants, except those that the script or the
+// configurations of COMPARE replace anyway.
 func (an analyzer) warnOfUnused(call *stmt.Call, script Script, configurations []string) {
 	own := scriptSettings{readFile: an.config.ReadFile, sets: map[string]bool{}, visited: map[string]bool{}}
 	own.add(script, 0)
@@ -45,6 +45,11 @@ func (an analyzer) warnOfUnused(call *stmt.Call, script Script, configurations [
 		own.sets[setting] = true
 	}
 	unused := append(an.unusedCluster(&own), an.unusedSets(&own)...)
+	for _, st := range an.invariants {
+		if !slices.Contains(own.invariants, st.Name) {
+			unused = append(unused, "INVARIANT "+lang.Quote(st.Name))
+		}
+	}
 	if len(unused) > 0 && !own.startsLesson {
 		call.Warn(warning.ForLimit(verdict.UnusedSettings{Checker: lang.Keyword(call.Result.Stmt), Statements: unused}))
 	}
@@ -131,6 +136,7 @@ func layoutChange(from, to settings.Topology) (st lang.Cluster) {
 // scriptSettings is what a script configures, with the files that it sources.
 type scriptSettings struct {
 	sets         map[string]bool // by the name of the setting
+	invariants   []string        // by name
 	hasCluster   bool
 	startsLesson bool // a lesson replaces the cluster and every setting
 
@@ -149,6 +155,8 @@ func (own *scriptSettings) add(script Script, depth int) {
 			}
 		case lang.Latency:
 			own.sets["latency"] = true
+		case lang.Invariant:
+			own.invariants = append(own.invariants, st.Name)
 		case lang.Cluster:
 			own.hasCluster = true
 			own.sets["latency"] = own.sets["latency"] || st.HasLatency

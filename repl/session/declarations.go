@@ -8,6 +8,7 @@ import (
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // A declaration is a setting or an invariant, and it belongs to its author. The user's last across RESET.
@@ -91,6 +92,44 @@ func withInvariant(list []lang.Invariant, st lang.Invariant) []lang.Invariant {
 
 func indexOfInvariant(list []lang.Invariant, name string) int {
 	return slices.IndexFunc(list, func(st lang.Invariant) bool { return st.Name == name })
+}
+
+// InvariantNames returns the names of the invariants in force.
+func (t Tooling) InvariantNames() (names []string) {
+	for _, st := range t.sessions.invariants {
+		names = append(names, st.Name)
+	}
+	return names
+}
+
+// usersInvariants returns the user's invariants: those in force, and those that a lesson or an exercise has set aside.
+func (s *Sessions) usersInvariants() (inForce, setAside []lang.Invariant) {
+	if s.own == nil {
+		return s.invariants, nil
+	}
+	for _, st := range s.own.Invariants {
+		isSame := func(other lang.Invariant) bool { return lang.Canonical(other) == lang.Canonical(st) }
+		if slices.ContainsFunc(s.invariants, isSame) {
+			inForce = append(inForce, st)
+		} else {
+			setAside = append(setAside, st)
+		}
+	}
+	return inForce, setAside
+}
+
+// SetAsideNote names the user's invariants that a lesson or an exercise has set aside, or returns "".
+func (t Tooling) SetAsideNote() string {
+	_, setAside := t.sessions.usersInvariants()
+	if len(setAside) == 0 {
+		return ""
+	}
+	var names []string
+	for _, st := range setAside {
+		names = append(names, st.Name)
+	}
+	return phrase.Form(len(names), "your invariant ", "your invariants ") + phrase.And(names) +
+		phrase.Form(len(names), " is", " are") + " set aside, and not checked until your next RESET"
 }
 
 // keepHoldingInvariants sets the declared invariants on a new cluster, and drops those that do not hold there.

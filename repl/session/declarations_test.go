@@ -73,6 +73,14 @@ func TestDeclarationBelongsToItsAuthor(t *testing.T) {
 		"a lesson's end at CLUSTER": {
 			"LESSON unsafe; CLUSTER", []string{withAllRules, coinsDropped}, "SHOW without => value=nothing",
 		},
+		"a lesson sets the user's invariant aside": {
+			zero + "LESSON unsafe",
+			[]string{
+				"BACK 4 undoes the lesson, and returns to your earlier work",
+				"your invariant zero is set aside, and not checked until your next RESET",
+			},
+			isUnchecked + "; RESET; " + isChecked,
+		},
 		"a lesson's end once": {"LESSON unsafe; RESET; RESET", nil, ""},
 		"a lesson's scheduled and sourced settings end": {
 			"LESSON nested; RESET", []string{"your own settings return: protocol two-phase, sync 0s"}, "",

@@ -200,6 +200,7 @@ func handleExerciseOff(s *Sessions, call *callState, _ lang.ExerciseOff) *Error 
 	}
 	s.markPractice(nil, -1)
 	call.Tell("the exercise is closed: you can continue on its cluster")
+	call.Note(s.Tooling().SetAsideNote())
 	return nil
 }
 

@@ -350,6 +350,7 @@ func handleLesson(s *Sessions, call *callState, st lang.Lesson) *Error {
 	if canReturn {
 		call.noteReplacedWork(s, "lesson")
 	}
+	call.Note(s.Tooling().SetAsideNote())
 	return failure
 }
 

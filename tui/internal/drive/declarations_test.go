@@ -39,3 +39,18 @@ func TestLessonSettingsEndAtReset(t *testing.T) {
 		})
 	}
 }
+
+func TestLessonNamesTheInvariantThatItSetsAside(t *testing.T) {
+	sess, err := session.New(session.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := New(sess, nil)
+	stmts, _ := lang.ParseLine("INVARIANT m SUM = 0", 1)
+	d.Enter(stmts)
+	script, _ := loadScript(t, "../../../scripts/in-doubt.kv")
+	d.Load(script)
+	if got, want := d.action.notice, "your invariant m is set aside, and not checked until your next RESET"; got != want {
+		t.Errorf("the notice is %q, want %q", got, want)
+	}
+}

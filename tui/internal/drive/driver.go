@@ -133,6 +133,9 @@ func (d *Driver) Load(script *Script) {
 		d.execute(lang.Statement{Node: cluster, IsOfLesson: true}, standaloneStmt)
 	}
 	d.state = state{script: script, firstUndo: len(d.undo)}
+	if note := d.sess.Tooling().SetAsideNote(); note != "" {
+		d.action.notice = sanitizeTo(note, maxErrorLen)
+	}
 }
 
 // Offer makes the next move forward load script, unless the user changes the cluster first. Until
