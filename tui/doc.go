@@ -95,6 +95,11 @@
 // If the script is a file, watchModel (watch.go) wraps the model, and reports each save. Under --watch,
 // the model then gets a new driver on new sessions (reload.go).
 //
+// # Output
+//
+// A frame is adapted to the terminal (terminal_model.go), made to cover every cell (repaint.go), and given to
+// Bubble Tea's renderer. The renderer writes the changed cells through terminalOutput (run_output.go).
+//
 // # Packages
 //
 // README.md lists the packages below this one.

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"cmp"
+	"fmt"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -25,6 +26,7 @@ type model struct {
 	jobs       jobQueue
 	load       *runningLoad // nil unless the running job is in a LOAD
 	isQuitting bool         // the dashboard quits when the running job returns
+	isSeeking  bool         // the running job takes the script to World.startStep
 
 	// The last job has returned these. Unlike the driver, they may be read at any time.
 	scene  *scene.Scene
@@ -158,6 +160,7 @@ func newModel(w *World) *model {
 // Init goes to the step of the script that --step names, and starts playback if World.Play is set.
 func (m *model) Init() tea.Cmd {
 	if m.world.startStep > 0 {
+		m.isSeeking = true
 		cmd := m.seek(m.world.startStep)
 		if m.world.Play {
 			// Playback starts when the job of seek returns.
@@ -186,6 +189,11 @@ func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	case jobResult:
 		m.hasNewResult = m.hasNewResult || len(msg.results) > 0
 		cmd = m.handleResult(msg)
+		if m.isSeeking {
+			m.isSeeking = false
+			// An animation would still show the title page.
+			cmd = tea.Batch(cmd, m.finishAnimation())
+		}
 	case loadUpdate:
 		cmd = m.handleLoadUpdate(msg)
 	case searchPreview:
@@ -252,6 +260,9 @@ func (m *model) requestNextKey() {
 func (m *model) View() tea.View {
 	if m.w == 0 || m.h == 0 {
 		return tea.View{}
+	}
+	if m.isSeeking {
+		return tea.NewView(fmt.Sprintf("Running the script up to step %d…", m.world.startStep))
 	}
 	m.ui.Hints = m.hints()
 	m.ui.Opening = m.titlePage()

@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"runtime"
-	"strings"
 	"sync"
 
 	tea "charm.land/bubbletea/v2"
@@ -92,12 +91,13 @@ func Run(w *World) (*session.Failure, error) {
 	m, root := newProgramModel(w)
 	m.ui.State.IsASCII = w.symbols == asciiSymbols
 	adapter := &terminalModel{inner: root, world: w, state: &m.ui.State}
-	recovering := &recoveringModel{inner: adapter, quit: func() { w.program.Quit() }}
+	repainting := &repaintingModel{inner: adapter, dash: m}
+	recovering := &recoveringModel{inner: repainting, quit: func() { w.program.Quit() }}
 	p := tea.NewProgram(recovering,
-		tea.WithInput(w.In), tea.WithOutput(verbatimOutput{w.Out}), tea.WithWindowSize(terminal.Size(w.Out)),
+		tea.WithInput(w.In), tea.WithOutput(terminalOutput{w.Out}), tea.WithWindowSize(terminal.Size(w.Out)),
 		// The frames have the terminal's colour depth already, which this profile leaves as it is.
 		tea.WithColorProfile(colorprofile.TrueColor),
-		tea.WithFPS(maxFrameRate), tea.WithEnvironment(rendererEnvironment()),
+		tea.WithFPS(maxFrameRate),
 		// The caller handles signals, through w.Running and w.Quit.
 		tea.WithoutSignalHandler())
 	w.program = &program{Program: p}
@@ -149,16 +149,6 @@ func Run(w *World) (*session.Failure, error) {
 // maxFrameRate is Bubble Tea's highest. A key's result often follows another frame, and so waits for up to
 // one period. The renderer does not tick while nothing changes.
 const maxFrameRate = 120
-
-// rendererEnvironment returns the variables from which Bubble Tea learns what the terminal can do. On a terminal
-// that it knows, it draws the spaces of a coloured band by erasing cells. GNU screen erases without the colour, so
-// it must stay unknown.
-func rendererEnvironment() []string {
-	if strings.HasPrefix(os.Getenv("TERM"), "screen") {
-		return []string{"TERM=unknown"}
-	}
-	return os.Environ()
-}
 
 // newProgramModel returns the model for w, and the tea.Model that runs it.
 func newProgramModel(w *World) (*model, tea.Model) {

@@ -1,8 +1,11 @@
 package tui
 
 import (
+	"time"
+
 	tea "charm.land/bubbletea/v2"
 
+	"conclave/repl/course/webpage"
 	"conclave/tui/internal/screen"
 	"conclave/util/text/ascii"
 )
@@ -17,16 +20,32 @@ type terminalModel struct {
 	width int
 	// onFirstSize, if not nil, starts the input. The effect of a key may depend on the screen's size.
 	onFirstSize func()
+	// isStarting is true until firstFrameDelay has passed. The screen is blank meanwhile.
+	isStarting bool
 }
+
+// firstFrameDelay is too short to notice, but lets a local terminal answer the queries, and a script reach the step
+// of --step. The first frame then need not be replaced at once. It is drawn whether or not they have done so.
+const firstFrameDelay = time.Second / 30
+
+type firstFrameTick struct{}
 
 func (m *terminalModel) Init() tea.Cmd {
 	// Bubble Tea has yet to write a frame.
 	m.world.queryTerminal()
-	return m.inner.Init()
+	if isInBrowser := webpage.Current != nil; isInBrowser {
+		// A web page is sent no query.
+		return m.inner.Init()
+	}
+	m.isStarting = true
+	return tea.Batch(m.inner.Init(), after(firstFrameDelay, firstFrameTick{}))
 }
 
 func (m *terminalModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 	switch msg := msg.(type) {
+	case firstFrameTick:
+		m.isStarting = false
+		return m, nil
 	case wideSymbolsMsg:
 		m.state.IsASCII = true
 		// The rows of an earlier frame may have wrapped.
@@ -46,6 +65,9 @@ func (m *terminalModel) View() tea.View {
 	view.AltScreen = true
 	if m.world.Mouse {
 		view.MouseMode = tea.MouseModeCellMotion
+	}
+	if m.isStarting {
+		view.Content = ""
 	}
 	if m.state.IsASCII {
 		view.Content = ascii.Replace(view.Content)

@@ -95,12 +95,11 @@ func TestDashboardWritesTheColoursOfItsDepth(t *testing.T) {
 func TestBandsAreDrawnWithSpacesInGNUScreen(t *testing.T) {
 	t.Parallel()
 	eraseCharacters := regexp.MustCompile("\x1b\\[[0-9]*X")
-	for term, want := range map[string]bool{"xterm-256color": true, "screen-256color": false} {
-		s := startOnPty(t, func(c *exec.Cmd) { c.Env = append(c.Env, "NO_COLOR=", "TERM="+term) }, "dash", "--theme", "dark")
-		s.Shows("interactive").Typed("PUT a 1\r").Shows("T1 committed, as coordinator")
-		s.Signal(syscall.SIGTERM).Ends(128 + int(syscall.SIGTERM))
-		checkRule(t, term+" has cells erased", eraseCharacters.Match(s.Wrote()), want)
-	}
+	withScreen := func(c *exec.Cmd) { c.Env = append(c.Env, "NO_COLOR=", "TERM=screen-256color") }
+	s := startOnPty(t, withScreen, "dash", "--theme", "dark")
+	s.Shows("interactive").Typed("PUT a 1\r").Shows("T1 committed, as coordinator")
+	s.Signal(syscall.SIGTERM).Ends(128 + int(syscall.SIGTERM))
+	checkRule(t, "cells are erased", eraseCharacters.Match(s.Wrote()), false)
 }
 
 func TestLargeThemeFollowsBackground(t *testing.T) {

@@ -2,7 +2,6 @@ package tui
 
 import (
 	"encoding/hex"
-	"os"
 	"strings"
 	"unicode/utf8"
 
@@ -16,7 +15,7 @@ import (
 // each glyph. Terminals disagree about a Hindi syllable or a joined emoji, and those that widen our symbols also
 // widen letters such as é and я. A row with such a glyph is therefore written whole, with escape sequences
 // that keep it in shape. The renderer drops those from a frame, but it passes an application program command
-// (APC) on, together with the next character. So the row travels as an APC in its last cell, and verbatimOutput
+// (APC) on, together with the next character. So the row travels as an APC in its last cell, and terminalOutput
 // unpacks it.
 
 // protectRows replaces each row of a frame whose width on the terminal is uncertain by a verbatim row.
@@ -39,7 +38,7 @@ func protectRows(frame string, width int, mayWidenLetters bool) string {
 	return strings.Join(rows, "\n")
 }
 
-// verbatimRow returns the row of width cells that verbatimOutput turns into row. Its other cells are concealed
+// verbatimRow returns the row of width cells that terminalOutput turns into row. Its other cells are concealed
 // spaces, which no ordinary row has, so the renderer rewrites every cell when an ordinary row takes its place.
 func verbatimRow(row string, width int) string {
 	filler := ansi.Style{}.Conceal(true).Styled(strings.Repeat(" ", width-1))
@@ -51,19 +50,13 @@ func verbatimRow(row string, width int) string {
 // verbatimCell matches the last cell of a verbatim row, and captures its data.
 var verbatimCell = lazy.Regexp(`\x1b_([0-9a-f]+)\x1b\\\.`)
 
-// verbatimOutput is the terminal. It unpacks the verbatim rows of a frame, which Bubble Tea writes in one call.
-type verbatimOutput struct{ *os.File }
-
-func (o verbatimOutput) Write(frame []byte) (int, error) {
-	unpacked := verbatimCell().ReplaceAllFunc(frame, func(cell []byte) []byte {
+// unpackVerbatimRows replaces the last cell of each verbatim row in the renderer's output by the row.
+func unpackVerbatimRows(output []byte) []byte {
+	return verbatimCell().ReplaceAllFunc(output, func(cell []byte) []byte {
 		// The pattern admits only hexadecimal digits.
 		row, _ := hex.AppendDecode(nil, verbatimCell().FindSubmatch(cell)[1])
 		return row
 	})
-	if _, err := o.File.Write(unpacked); err != nil {
-		return 0, err
-	}
-	return len(frame), nil
 }
 
 // realign makes each glyph of a row start in its own column, however wide the terminal draws the

@@ -90,7 +90,7 @@ func TestFramesLeaveNoRemains(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer written.Close()
-		renderer := uv.NewTerminalRenderer(verbatimOutput{written}, []string{"TERM=xterm"})
+		renderer := uv.NewTerminalRenderer(terminalOutput{written}, []string{"TERM=xterm"})
 		renderer.SetColorProfile(colorprofile.TrueColor)
 		renderer.SetScrollOptim(true)
 		renderer.EnterAltScreen()
@@ -106,7 +106,10 @@ func TestFramesLeaveNoRemains(t *testing.T) {
 				c.All().Put(width-1, y, rapid.SampledFrom([]string{"│", " "}).Draw(t, "edge"), style.Text)
 			}
 			frame := protectRows(c.Render(style.New("dark", style.True)), width, mayWidenLetters)
-			uv.NewStyledString(frame).Draw(cells, cells.Bounds())
+			uv.NewStyledString(fillBlanks(frame, width, height)).Draw(cells, cells.Bounds())
+			if rapid.Bool().Draw(t, "isRepaint") {
+				renderer.Erase()
+			}
 			renderer.Render(cells.RenderBuffer)
 			if err := renderer.Flush(); err != nil {
 				t.Fatal(err)
@@ -134,10 +137,10 @@ func TestRowWithWidenedLettersDoesNotWrap(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer file.Close()
-	_, _ = verbatimOutput{file}.Write([]byte(protectRows("ab\nяb", 2, true)))
+	_, _ = terminalOutput{file}.Write([]byte(protectRows("ab\nяb", 2, true)))
 	written, _ := os.ReadFile(path)
 	want := ansi.EraseLineRight + ansi.ResetModeAutoWrap + "яb" + ansi.SetModeAutoWrap
-	if !strings.HasPrefix(string(written), "ab\n") || !strings.Contains(string(written), want) {
+	if !strings.HasPrefix(string(written), "ab") || !strings.Contains(string(written), want) {
 		t.Errorf("the terminal got %q", written)
 	}
 }

@@ -2,7 +2,6 @@ package tui
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -23,10 +22,6 @@ type pageModel struct {
 	page    *webpage.Page
 	welcome *welcome // nil on the other pages
 
-	// isSeeking is true until the script has run up to the step at which it starts. The panel gets no view
-	// meanwhile, because the page would store the title page as the student's place.
-	isSeeking bool
-
 	// revision and batch are those of webpage.View. The fields below are what they have last counted.
 	revision, batch int
 	results         []*result.Result
@@ -44,7 +39,7 @@ func newPageModel(m *model, page *webpage.Page) *pageModel {
 		m.world.startStep = cmp.Or(min(beforeReload.Step, numSteps), m.world.startStep)
 		m.questions.answers = beforeReload.Answers
 	}
-	p := &pageModel{dash: m, page: page, isSeeking: m.world.startStep > 0}
+	p := &pageModel{dash: m, page: page}
 	if page.IsWelcome {
 		p.welcome = &welcome{
 			m: m, skipsOpeningDelays: page.ReducesMotion, skipsEndingDelays: page.ReducesMotion,
@@ -112,11 +107,6 @@ func (p *pageModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	if result, isResult := msg.(jobResult); isResult {
 		// The page must not store a run that lacks its end.
 		p.page.IsRevisit = result.status.IsRevisit
-		if p.isSeeking {
-			p.isSeeking = false
-			// An animation would still show the title page.
-			cmd = tea.Batch(cmd, p.dash.finishAnimation())
-		}
 	}
 	p.dash.prompt.copyToScreen()
 	prompt := &p.dash.ui.State.Prompt
@@ -229,8 +219,9 @@ func (p *pageModel) View() tea.View {
 	if p.dash.w == 0 || p.dash.h == 0 || isTransferStarting {
 		return tea.View{}
 	}
-	if p.isSeeking {
-		return tea.NewView(fmt.Sprintf("Running the script up to step %d…", p.dash.world.startStep))
+	if p.dash.isSeeking {
+		// The panel gets no view meanwhile, because the page would store the title page as the student's place.
+		return p.dash.View()
 	}
 	p.dash.ui.State.HidesCaption = p.showsScript()
 	s := p.dash.displayedScene()

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"regexp"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -138,6 +139,15 @@ func (s *Screen) Typed(keys string) *Screen {
 	return s
 }
 
+// Interject writes text, which has no newline, on the terminal as another process would, and waits for it.
+func (s *Screen) Interject(text string) *Screen {
+	s.t.Helper()
+	if _, err := s.tty.WriteString(text); err != nil {
+		s.t.Fatal(err)
+	}
+	return s.Expect(text)
+}
+
 // TypedAt waits for prompt, then types line and Enter.
 func (s *Screen) TypedAt(prompt, line string) *Screen {
 	s.t.Helper()
@@ -166,13 +176,19 @@ func (s *Screen) Expect(text string) *Screen {
 // the cells that change. A later Expect looks at the output that follows.
 func (s *Screen) Shows(text string) *Screen {
 	s.t.Helper()
+	return s.Await(strconv.Quote(text), func(screen string) bool { return strings.Contains(screen, text) })
+}
+
+// Await is like Shows, but waits until the screen's text meets a condition, which description names.
+func (s *Screen) Await(description string, condition func(screen string) bool) *Screen {
+	s.t.Helper()
 	timeout := time.After(Patience)
-	for !strings.Contains(s.Text(), text) {
+	for !condition(s.Text()) {
 		select {
 		case b := <-s.chunks:
 			s.output = append(s.output, b...)
 		case <-timeout:
-			s.t.Fatalf("timed out waiting for %q; screen:\n%s", text, s.Text())
+			s.t.Fatalf("timed out waiting for %s; screen:\n%s", description, s.Text())
 		}
 	}
 	s.seen = len(s.output)
