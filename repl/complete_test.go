@@ -63,7 +63,7 @@ func TestCompletion(t *testing.T) {
 		{"PUT bob ", ""},
 		{"SCAN PREFIX bo", `bob|"bob the builder"`},
 		{"scan pre", "prefix"},
-		{"SET without forced-", "forced-prepare|forced-decision|forced-commit"},
+		{"SET without forced-", "forced-prepare|forced-decision|forced-commit|forced-vote|forced-entry"},
 		{"HELP all-v", "all-votes"},
 		{"COMPARE f UNDER without-all", "without-all-votes|without-all-acks"},
 		{"KILL ", "n1|n3|main|alice|LEADER|CLEAR|ALL|COORDINATOR"},
