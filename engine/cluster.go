@@ -26,8 +26,8 @@ const MaxNodes = base.MaxNodes
 // Cluster is a set of simulated nodes with their network and disks. It is safe for concurrent use.
 type Cluster struct{ state any }
 
-// Cluster, Txn and Ticket keep their state in an interface, and no method has an internal type in its
-// signature; see "Compile time" in contributing.md.
+// Cluster, Txn and Ticket keep their state in an interface, and no method has an internal type in
+// its signature; see "Compile time" in contributing.md.
 
 // clusterState is the state of a Cluster.
 type clusterState struct {
