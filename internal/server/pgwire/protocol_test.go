@@ -137,6 +137,10 @@ func TestTLS(t *testing.T) {
 	}
 	c := &client{conn, t, t.Context()}
 	c.script("SELECT count(*) FROM accounts => 2")
+	// After a slow write, pgx reads in the background, and would take the alert.
+	if err := c.PgConn().SyncConn(t.Context()); err != nil {
+		t.Fatal(err)
+	}
 	c.PgConn().Frontend().Send(&pgproto3.Terminate{})
 	_ = c.PgConn().Frontend().Flush()
 	// crypto/tls does not report a missing alert, so look for its record on the socket below.
