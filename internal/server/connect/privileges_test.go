@@ -35,7 +35,7 @@ var privilegeTable = map[privilege]string{
 		VOTE n1 NO / DISK n1 FULL / CORRUPT n1 1 / CHECKPOINT / RESOLVE T1 COMMIT ON n1 / AUTO OFF / STEP / RUN / ADVANCE 1ms /
 		BREAK votes.in / BREAK CLEAR / AFTER 1h PUT a 1 / AFTER 1h GET a / AFTER CLEAR / INVARIANT total SUM PREFIX x = 0 /
 		RESET / SPLIT m / LEAD a ON n1 / MOVE a TO n2 / ADD NODE / REBALANCE / REMOVE NODE n3 / PLACE ORACLE ON n2 /
-		SET mode locking / BACKUP / FAULT conflict / FAULT CLEAR /
+		LOGS 1 | 1 | 1 / SET mode locking / BACKUP / FAULT conflict / FAULT CLEAR /
 		PUT t 1 / DELETE t/1 / MSET a 1 t@i/1 2 / INCR "t#/k" / CPUT t/1 1 2 / PUT "#advisory/1" 1`,
 	nobody: `BACK / CLUSTER NODES 5 / USE bob / AWAIT bob / LOAD transfer / PLAY r1(a) / SCHEDULE r1(a) / SAY hello / PAUSE /
 		ASK ANSWER 1 / EXPECT 1 / LESSON / EXERCISE / SCORE / DASHBOARD / SOURCE a.kv / IMPORT a.csv / SAVE a.kv / EXPLORE a.kv /
