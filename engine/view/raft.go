@@ -13,7 +13,7 @@ const RolePreCandidate = "pre-candidate"
 type Raft struct {
 	Range, From, To string
 	Term            uint64 // the highest term of any replica
-	Leader          string // the live leader with the highest term, or ""
+	Leader          string // the live leader with the highest term; "" if none, or if stale
 	Commit          uint64 // the highest index that any replica has committed
 	Quorum, Voters  int    // the size of a majority, and the number of voting replicas
 	// An election timeout is between one and two times Election. Heartbeat is the interval between
@@ -25,6 +25,9 @@ type Raft struct {
 
 	// FirstTerm is the term in which the group was created. Its leader was appointed, not elected.
 	FirstTerm uint64
+	// ElectedTerm is the highest term that a candidate has won, or 0. A leader of an earlier term is
+	// stale, even if the winner is down.
+	ElectedTerm uint64
 	// Violations has the first violation of each of Raft's properties.
 	Violations []RaftViolation
 }
@@ -104,13 +107,15 @@ type RaftReplica struct {
 
 	Votes    int    // the votes of a candidate or pre-candidate, including its own
 	VotedFor string // in Term; "" for none
-	Match    uint64 // the match index that Raft.Leader holds for this follower
+	Match    uint64 // the match index that the leader holds for this follower
 
 	// Deadline is the virtual time at which the election timer expires, or 0 if it is not running.
 	// It does not run while HasLeader is set, because heartbeats would keep resetting it.
 	Deadline  int64
 	HasLeader bool
-	CutOff    bool // a partition separates it from the leader, or from the majority if none leads
+	// CutOff means that a partition separates it from the leader. If there is no leader, or there are
+	// several, it means that a partition separates it from the majority.
+	CutOff bool
 
 	// Lease is how much longer a leader's lease lasts, and LeaseWait how much longer a new leader
 	// waits for that of its predecessor. Both are measured on the node's own clock.

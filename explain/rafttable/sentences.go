@@ -15,6 +15,9 @@ import (
 // room for as many.
 const maxWordedEntries = 6
 
+// maxWordedExerciseEntries is the limit for the logs of an exercise, which are drawn in a tighter layout.
+const maxWordedExerciseEntries = 16
+
 // Sentences returns a table as linear text: a line for the group, and one for each replica.
 func (t *Table) Sentences() string {
 	leader := "no leader"
@@ -43,7 +46,11 @@ func (t *Table) describeLog(r *view.RaftReplica) (sentences []string) {
 	if last == 0 {
 		return []string{"Its log is empty."}
 	}
-	first := max(r.FirstIndex, last-min(last, maxWordedEntries)+1)
+	limit := uint64(maxWordedEntries)
+	if t.isExercise() {
+		limit = maxWordedExerciseEntries
+	}
+	first := max(r.FirstIndex, last-min(last, limit)+1)
 	switch {
 	case r.Snapshot > 1 && r.Snapshot == first:
 		term := r.Log[first-r.FirstIndex].Term

@@ -12,7 +12,8 @@
 //	#3/1: T2 ann=new   #3/2: no-op   #4: no-op
 //
 // An entry is drawn as committed only if the replica's own commit index covers it. Entries with the
-// same index are in one column, and a long log shows its end.
+// same index are in one column, and a long log shows its end. The logs of an exercise are shown
+// whole, if they fit in a tighter layout.
 package rafttable
 
 import (
@@ -101,15 +102,74 @@ const (
 
 // grid is the position of the log on a line, and the part of it that is shown.
 type grid struct {
-	node        int    // the width of the column of nodes
+	node, role  int    // the widths of the columns of nodes and of roles
+	gap         int    // the space after an entry: 1, or 0 in a tight layout
 	left, cell  int    // the first column, and the width of an entry with its space
 	right       int    // the first column after the log
 	first, last uint64 // indexes
 	bar         int    // the width of a timer's bar; 0 on a narrow screen
+	timer       string // the heading of the timers, or "" if they are left out
 }
 
 func (t *Table) gridFor(width int) grid {
-	g := grid{node: minNodeWidth, last: 1}
+	g := t.gridOfLastEntries(width)
+	if g.first == 1 || !t.isExercise() {
+		return g
+	}
+	for _, whole := range t.gridsOfWholeLogs(g) {
+		if t.fits(whole, width) {
+			return whole
+		}
+	}
+	return g
+}
+
+// isExercise reports whether the logs are like those of LOGS: they are complete, and hold no
+// transaction. Their beginnings then matter as much as their ends.
+func (t *Table) isExercise() bool {
+	hasTxn := func(e view.RaftEntry) bool { return e.Txn != 0 }
+	return !slices.ContainsFunc(t.Replicas, func(r view.RaftReplica) bool {
+		return r.FirstIndex > 1 || slices.ContainsFunc(r.Log, hasTxn)
+	})
+}
+
+// gridsOfWholeLogs returns ever tighter variants of g that show all entries. They give up the spare
+// width of the roles, the timers' bars, the space between entries, and the timers, in that order.
+func (t *Table) gridsOfWholeLogs(g grid) (grids []grid) {
+	add := func() {
+		g.right = g.left + int(g.last)*g.cell
+		grids = append(grids, g)
+	}
+	g.first = 1
+	g.role = 0
+	for i := range t.Replicas {
+		g.role = max(g.role, len(t.roleOf(&t.Replicas[i]))+1)
+	}
+	g.left -= roleWidth - g.role
+	g.bar = min(g.bar, barWidth)
+	add()
+	g.bar = 0
+	g.timer = "timer"
+	add()
+	g.gap = 0
+	g.cell--
+	add()
+	g.timer = ""
+	add()
+	return grids
+}
+
+// fits reports whether the heading and all rows are at most width columns wide.
+func (t *Table) fits(g grid, width int) bool {
+	isTooWide := func(l Line) bool { return phrase.Width(strings.TrimRight(l.String(), " ")) > width }
+	return !isTooWide(t.heading(g)) && !slices.ContainsFunc(t.Replicas, func(r view.RaftReplica) bool {
+		return isTooWide(t.row(g, &r))
+	})
+}
+
+// gridOfLastEntries returns the usual layout, with as many of the last entries as fit.
+func (t *Table) gridOfLastEntries(width int) grid {
+	g := grid{node: minNodeWidth, role: roleWidth, gap: 1, last: 1, timer: "election timer"}
 	for i := range t.Replicas {
 		g.node = max(g.node, phrase.Width(t.Replicas[i].Node+" "))
 		g.last = max(g.last, t.Replicas[i].LastIndex())
@@ -150,13 +210,13 @@ func (t *Table) title(width int) (l Line) {
 func (t *Table) heading(g grid) (l Line) {
 	text := fmt.Sprintf("%*s", g.left, "index ")
 	for i := g.first; i <= g.last; i++ {
-		text += fmt.Sprintf("%*d  ", g.cell-2, i)
+		text += fmt.Sprintf("%*d %*s", g.cell-g.gap-1, i, g.gap, "")
 	}
 	column := "match"
 	if t.Leader == "" {
 		column = "votes"
 	}
-	l.add(cells.Dim, fmt.Sprintf("%-*s%*s  election timer", g.right, text, matchWidth, column))
+	l.add(cells.Dim, fmt.Sprintf("%-*s%*s  %s", g.right, text, matchWidth, column, g.timer))
 	return l
 }
 
@@ -184,13 +244,15 @@ func (t *Table) row(g grid, r *view.RaftReplica) Line {
 	if role == roleStaleLeader {
 		tone = cells.Doubt
 	}
-	l.add(tone, fmt.Sprintf("%-*s", roleWidth, role))
+	l.add(tone, fmt.Sprintf("%-*s", g.role, role))
 	l.addTerm(r.Term, fmt.Sprint("term ", r.Term))
 	l.padTo(g.left)
 	addLog(&l, g, r)
 	l.padTo(g.right)
 	l.add(cells.Plain, fmt.Sprintf("%*s  ", matchWidth, t.votesOrMatch(r)))
-	t.addTimer(&l, g, r)
+	if g.timer != "" {
+		t.addTimer(&l, g, r)
+	}
 	if r.CutOff {
 		l.add(cells.Bad, "cut off")
 	}
@@ -220,7 +282,7 @@ func addLog(l *Line, g grid, r *view.RaftReplica) {
 		if i <= r.Commit {
 			format = "[%*d]"
 		}
-		l.addTerm(term, fmt.Sprintf(format, g.cell-3, term))
+		l.addTerm(term, fmt.Sprintf(format, g.cell-g.gap-len("()"), term))
 	}
 }
 
@@ -268,6 +330,10 @@ func (t *Table) addTimer(l *Line, g grid, r *view.RaftReplica) {
 		filled := int(math.Ceil(float64(g.bar) * float64(left) / float64(2*t.Election)))
 		l.add(cells.Doubt, timerBar(min(filled, g.bar), g.bar))
 		l.add(cells.Plain, FormatLeft(left)+" ")
+	// A shorter bar leaves room for "cut off".
+	case r.HasLeader && r.CutOff:
+		bar := max(g.bar+len("300ms")-len("heartbeats"), 0)
+		l.add(cells.Dim, timerBar(bar, bar)+"heartbeats ")
 	case r.HasLeader:
 		l.add(cells.Dim, timerBar(g.bar, g.bar)+"heartbeats ")
 	case r.Role == view.RoleFollower: // it has given up until a quorum is reachable again

@@ -20,6 +20,7 @@ const (
 	Serve                // Node has committed its log up to Last, and begins to serve
 	Repair               // Node takes entries that it has missed from its leader Peer
 	Omission             // the rule that SET without leaves out has changed a step of Node
+	Gap                  // NumCampaigns campaigns up to here are left out
 )
 
 // Event is one step of an election, or of the repairs after it.
@@ -27,11 +28,12 @@ type Event struct {
 	Kind   Kind
 	Source *engine.TraceView // the first trace event of the step
 	Node   string
-	// Peer is, for a Campaign, the leader that has handed over to Node, or "".
+	// Peer is, for a Campaign, the leader that has handed over to Node, or "". For a StepDown, it is another leader of
+	// the same term that Node has heard from, or "".
 	Peer string
 	Term uint64
 
-	// NewerTerm is the term of which a leader has learned at a StepDown. It is 0 if it has lost its quorum.
+	// NewerTerm is the term of which a leader has learned at a StepDown. It is 0 if there is none.
 	NewerTerm uint64
 	// IsPreVote marks the answer to a PreVote, and a Campaign that has got no further.
 	IsPreVote bool
@@ -40,6 +42,13 @@ type Event struct {
 	Refusal, VotedFor string
 	// A Vote that has not arrived and is not lost is in flight.
 	HasArrived, IsLost bool
+	// IsLate marks a granted Vote that has arrived at a later time than its candidate has won, or campaigned again.
+	IsLate bool
+	// HasWon marks a Campaign that has made Node leader.
+	HasWon       bool
+	NumCampaigns int
+	// NumAppends is how many entries the replicas have appended before the event.
+	NumAppends int
 
 	// A Repair brings the entries from First to Last, or a snapshot up to Last. Last of a Win is the index of its
 	// no-op, or 0 if it has none.
@@ -47,7 +56,10 @@ type Event struct {
 	IsSnapshot  bool
 	Discarded   []Entry
 
-	campaign *Event // of a Vote
+	campaign   *Event // of a Vote
+	isAnswered bool   // of a Campaign
+	// end is the Win of a Campaign, or else the next Campaign of Node. It is nil if there is neither.
+	end *Event
 }
 
 // IsTimeout reports whether the election timer has started a Campaign.
@@ -65,6 +77,7 @@ type reader struct {
 	// firstLogged has the sequence number of each entry's first append, and repairedAt that of the latest restart or HEAL.
 	firstLogged map[Entry]uint64
 	repairedAt  uint64
+	numAppends  int
 }
 
 // replica is what the trace has shown of a replica so far.
@@ -111,8 +124,14 @@ func (r *reader) replica(node string) *replica {
 }
 
 func (r *reader) add(kind Kind, v *engine.TraceView) *Event {
-	e := &Event{Kind: kind, Source: v, Node: v.Node, Term: v.Term()}
+	e := &Event{Kind: kind, Source: v, Node: v.Node, Term: v.Term(), NumAppends: r.numAppends}
 	r.events = append(r.events, e)
+	if kind == Campaign || kind == Win {
+		if previous := r.replica(v.Node).campaign; previous != nil && previous.end == nil {
+			previous.end = e
+			previous.HasWon = kind == Win
+		}
+	}
 	return e
 }
 
@@ -158,6 +177,8 @@ func (r *reader) readRoleChange(v *engine.TraceView) {
 		e := r.add(StepDown, v)
 		if self.heardTerm > e.Term {
 			e.NewerTerm = self.heardTerm
+		} else if self.delivery != nil && self.delivery.Term() == e.Term {
+			e.Peer = self.delivery.Peer
 		}
 	case engine.TraceOmission:
 		if v.Settings.Without.GuardsRaftLog() {
@@ -180,8 +201,7 @@ func (r *reader) readMessage(v *engine.TraceView) {
 		}
 	case engine.TraceDeliver:
 		if vote := r.votes[v.Message]; vote != nil {
-			vote.HasArrived = true
-			vote.IsLost = false
+			vote.arrive(v.Time)
 		}
 		// A PreVote names a term that has not begun.
 		if kind != view.MsgPreVote && kind != view.MsgPreVoteReply {
@@ -197,6 +217,17 @@ func (r *reader) readMessage(v *engine.TraceView) {
 			self.campaign = nil
 		}
 	}
+}
+
+// arrive records the delivery of a Vote. Of a duplicated message, the first copy counts.
+func (e *Event) arrive(time int64) {
+	if e.HasArrived {
+		return
+	}
+	e.HasArrived = true
+	e.IsLost = false
+	end := e.campaign.end
+	e.IsLate = e.Refusal == "" && end != nil && end.Source.Time < time
 }
 
 // readVote reads the answer to a campaign. It replaces the voter's answer to the PreVote of that campaign.
@@ -215,6 +246,7 @@ func (r *reader) readVote(v *engine.TraceView) {
 	e.IsPreVote = isPreVote
 	e.Refusal = v.Reason()
 	e.campaign = campaign
+	campaign.isAnswered = true
 	if e.Refusal == view.ReasonAlreadyVoted {
 		e.VotedFor = r.replica(v.Node).votedFor
 	}
@@ -287,6 +319,7 @@ func (r *reader) readSnapshot(self *replica, v *engine.TraceView) {
 
 func (r *reader) readEntry(self *replica, v *engine.TraceView) {
 	entry := Entry{v.EntryIndex(), v.Term()}
+	r.numAppends++
 	if r.firstLogged[entry] == 0 {
 		r.firstLogged[entry] = v.Seq
 	}

@@ -7,15 +7,18 @@ import (
 	"conclave/engine/safety"
 	"conclave/engine/view"
 	"conclave/explain/rafttrace"
+	"conclave/util/text/phrase"
 )
 
 // OfElection returns a chart of the steps that WHY tells of a range, for a slide. Unlike the charts of OfRange, it has
 // only the messages of those steps, and each arrives at once. nodes lists all nodes in order.
 func OfElection(election *rafttrace.Election, g *view.Raft, nodes []string) *Chart {
 	c := &electionChart{Chart: &Chart{Name: g.Range, Summary: summaryOfElection(election, g), IsDownAtStart: map[string]bool{}}}
+	numLeftOut := 0
 	for _, e := range election.Events {
 		c.Names = e.Source.Names
 		c.addStep(e)
+		numLeftOut += e.NumCampaigns
 	}
 	isDrawn := nodesOf(c.Events)
 	for _, r := range g.Replicas {
@@ -29,19 +32,30 @@ func OfElection(election *rafttrace.Election, g *view.Raft, nodes []string) *Cha
 	}
 	c.addNodes(nodes, isDrawn)
 	c.addNote("Only the requests that were answered are drawn, each with its answer.")
+	if numLeftOut > 0 {
+		c.addNote(phrase.Count(numLeftOut, "earlier campaign is", "earlier campaigns are") + " left out.")
+	}
 	return c.Chart
 }
 
 func summaryOfElection(election *rafttrace.Election, g *view.Raft) string {
+	winners := election.Winners()
+	hasCampaign := election.Has(rafttrace.Campaign)
 	switch {
-	case g.Leader == "":
-		return "election without a winner"
-	case election.IsAppointed, election.IsForgotten:
-		return fmt.Sprintf("repairs by %s in term %d", g.Leader, election.Term)
-	case len(g.Leaders()) > 1:
+	case len(winners) > 1:
 		return fmt.Sprintf("election: term %d has several winners", election.Term)
+	case len(winners) == 1 && g.Leader == "":
+		return fmt.Sprintf("election: %s wins term %d, but no longer leads", winners[0], election.Term)
+	case len(winners) == 1:
+		return fmt.Sprintf("election: %s wins term %d", winners[0], election.Term)
+	case g.Leader == "" && hasCampaign:
+		return "election without a winner"
+	case g.Leader == "":
+		return "no leader"
+	case hasCampaign:
+		return fmt.Sprintf("campaigns while %s leads term %d", g.Leader, election.Term)
 	}
-	return fmt.Sprintf("election: %s wins term %d", g.Leader, election.Term)
+	return fmt.Sprintf("repairs by %s in term %d", g.Leader, election.Term)
 }
 
 // electionChart is a chart that is being built. Its events have sequence numbers of its own.
@@ -113,6 +127,9 @@ func (c *electionChart) addVote(e *rafttrace.Event) {
 	effect, labels := Success, []string{view.VoteYes}
 	if e.Refusal != "" {
 		effect, labels = Failure, []string{view.VoteNo + ": " + e.Refusal, view.VoteNo}
+	}
+	if e.IsLate {
+		effect, labels = Neutral, []string{view.VoteYes + ", too late to count", view.VoteYes + ", too late", "late"}
 	}
 	answer := c.arrow(e, e.Node, e.Peer, effect, labels...)
 	if e.IsLost {

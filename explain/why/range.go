@@ -2,6 +2,7 @@ package why
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -13,8 +14,8 @@ import (
 	"conclave/util/text/phrase"
 )
 
-// This file words the account of a Raft group (WHY r1): who can win if it has no leader, and otherwise how its leader
-// has won.
+// This file words the account of a Raft group (WHY r1): who can win if it has no leader, and how its last election
+// went.
 
 const (
 	ruleOfVoting = "A replica votes only for a log that is as up to date as its own: the last term decides, and then " +
@@ -27,15 +28,22 @@ const (
 func OfRange(c *engine.Cluster, g *view.Raft) *Account {
 	a := &Account{Rule: ruleOfVoting}
 	forecast := rafttrace.ForecastOf(c, g)
+	election := rafttrace.Read(c.Trace(0), g)
 	var steps []string
 	if g.Leader == "" {
 		a.Summary = fmt.Sprintf("%s has no leader, and a candidate needs %d of %d votes.", g.Range, g.Quorum, g.Voters)
 		steps = append(DescribeCandidates(forecast), describeSureEntries(forecast)...)
+		stale := describeStaleLeaders(g)
+		room := maxRangeWords - countNumberedWords(steps) - countWords(a.Summary+" "+a.Rule)
+		// The votes explain a violation or a stale leader, so they are then told at any length.
+		if g.Violations != nil || stale != nil {
+			room = math.MaxInt
+		}
+		steps = slices.Concat(steps, describePast(g, election, room), stale)
 	} else {
-		election := rafttrace.Read(c.Trace(0), g)
 		a.Summary = summaryOfLeader(g, election)
 		a.Rule = ruleOfSteps(election)
-		steps = append(describeElection(election), describeLostQuorum(g, forecast)...)
+		steps = append(describeElection(election.Events), describeLostQuorum(g, forecast)...)
 	}
 	for _, v := range g.Violations {
 		steps = append(steps, v.Property+" is violated: "+strings.Join(v.Words(), ", and "))
@@ -116,13 +124,56 @@ func summaryOfLeader(g *view.Raft, election *rafttrace.Election) string {
 	return summary + "."
 }
 
+// maxRangeWords is the length from which the account of a group without a leader is shortened.
+const maxRangeWords = 160
+
+// countNumberedWords counts the words of some steps, and the number before each.
+func countNumberedWords(steps []string) (n int) {
+	for _, step := range steps {
+		n += 1 + countWords(step)
+	}
+	return n
+}
+
+// describePast tells the campaigns of a group that has no leader. If that takes room words or more, and the last
+// winner has served, it leaves the votes for that winner to DIAGRAM.
+func describePast(g *view.Raft, election *rafttrace.Election, room int) []string {
+	if !election.Has(rafttrace.Campaign) {
+		return nil
+	}
+	const prefix = "So far: "
+	sentences := describeElection(election.Events)
+	win := slices.IndexFunc(election.Events, func(e *rafttrace.Event) bool {
+		return e.Kind == rafttrace.Win && e.Term == election.Term
+	})
+	if countWords(prefix)+countNumberedWords(sentences) >= room && win >= 0 && election.Has(rafttrace.Serve) {
+		sentences = describeElection(election.Events[win:])
+		sentences[0] += " (DIAGRAM " + g.Range + " draws the votes)"
+	}
+	sentences[0] = prefix + sentences[0]
+	return sentences
+}
+
+// describeStaleLeaders names the replicas that have the role of leader in a group without a current one.
+func describeStaleLeaders(g *view.Raft) (sentences []string) {
+	for _, r := range g.Replicas {
+		if r.Role == view.RoleLeader {
+			sentences = append(sentences, fmt.Sprintf("%s is a stale leader of term %d: it has not learned of term %d",
+				r.Node, r.Term, g.ElectedTerm))
+		}
+	}
+	return sentences
+}
+
 // describeLostQuorum says who can succeed a leader that no longer reaches a majority.
 func describeLostQuorum(g *view.Raft, f rafttrace.Forecast) []string {
 	var winners []string
-	hasQuorum := true
+	leaders := g.Leaders()
+	isVoter := func(c rafttrace.Candidate) bool { return c.Node == g.Leader }
+	hasQuorum := !slices.ContainsFunc(f.Candidates, isVoter)
 	for _, c := range f.Candidates {
-		if c.Node == g.Leader {
-			hasQuorum = len(c.Votes)+len(c.NewerLogs) >= g.Quorum
+		if slices.Contains(leaders, c.Node) {
+			hasQuorum = hasQuorum || len(c.Votes)+len(c.NewerLogs) >= g.Quorum
 		} else if c.CanWin {
 			winners = append(winners, c.Node+" can win")
 		}
@@ -131,9 +182,9 @@ func describeLostQuorum(g *view.Raft, f rafttrace.Forecast) []string {
 	case hasQuorum:
 		return nil
 	case winners == nil:
-		return []string{g.Leader + " cannot reach a majority now, and no other replica can"}
+		return []string{phrase.And(leaders) + " cannot reach a majority now, and no other replica can"}
 	}
-	return []string{g.Leader + " cannot reach a majority now. In the next election, " + phrase.And(winners)}
+	return []string{phrase.And(leaders) + " cannot reach a majority now. In the next election, " + phrase.And(winners)}
 }
 
 func ruleOfSteps(election *rafttrace.Election) string {
@@ -150,15 +201,15 @@ func ruleOfSteps(election *rafttrace.Election) string {
 }
 
 // describeElection returns a sentence for each event, after the time if that has changed.
-func describeElection(election *rafttrace.Election) (sentences []string) {
+func describeElection(events []*rafttrace.Event) (sentences []string) {
 	isTold := map[*rafttrace.Event]bool{}
 	var toldTime int64
-	for i, e := range election.Events {
+	for i, e := range events {
 		if isTold[e] {
 			continue
 		}
 		nodes := []string{e.Node}
-		for _, alike := range eventsAlike(e, election.Events[i+1:]) {
+		for _, alike := range eventsAlike(e, events[i+1:]) {
 			nodes = append(nodes, alike.Node)
 			isTold[alike] = true
 		}
@@ -177,13 +228,16 @@ func describeElection(election *rafttrace.Election) (sentences []string) {
 }
 
 // eventsAlike returns the events that share the sentence of e: the equal answers among the votes that follow it, or
-// the equal faults that directly follow it.
+// the equal faults that directly follow it, before any replica has appended an entry.
 func eventsAlike(e *rafttrace.Event, later []*rafttrace.Event) (alike []*rafttrace.Event) {
 	anyNode := []string{e.Node}
 	for _, next := range later {
 		isEqual := next.Kind == e.Kind && describeEvent(next, anyNode) == describeEvent(e, anyNode)
-		isAmongVotes := e.Kind == rafttrace.Vote && (next.Kind == rafttrace.Vote || next.Kind == rafttrace.Omission)
-		isSimultaneousFault := e.Kind == rafttrace.Fault && next.Source.Time == e.Source.Time
+		// A second vote in a term must stay after the sentence that announces it.
+		isAside := next.Kind == rafttrace.Omission && next.Source.Status() != safety.OneVote.String()
+		isAmongVotes := e.Kind == rafttrace.Vote && (next.Kind == rafttrace.Vote || isAside)
+		isSimultaneousFault := e.Kind == rafttrace.Fault && next.Source.Time == e.Source.Time &&
+			next.NumAppends == e.NumAppends
 		switch {
 		case isEqual && (isAmongVotes || isSimultaneousFault):
 			alike = append(alike, next)
@@ -203,11 +257,16 @@ func describeEvent(e *rafttrace.Event, nodes []string) string {
 		if e.NewerTerm != 0 {
 			return fmt.Sprintf("%s, the leader of term %d, learned of term %d and stepped down", e.Node, e.Term, e.NewerTerm)
 		}
+		if e.Peer != "" {
+			return fmt.Sprintf("%s learned that %s also led term %d, and stepped down", e.Node, e.Peer, e.Term)
+		}
 		return fmt.Sprintf("%s, the leader of term %d, stepped down, because no majority answered it", e.Node, e.Term)
 	case rafttrace.Campaign:
 		return describeCampaign(e)
 	case rafttrace.Vote:
-		return describeVote(e, nodes)
+		return describeVote(e, nodes) + describeArrival(e, len(nodes))
+	case rafttrace.Gap:
+		return phrase.Count(e.NumCampaigns, "earlier campaign is", "earlier campaigns are") + " left out"
 	case rafttrace.Win:
 		if e.Last == 0 {
 			return fmt.Sprintf("%s won term %d", e.Node, e.Term)
@@ -286,10 +345,26 @@ func describeVote(e *rafttrace.Event, voters []string) string {
 	case view.ReasonHasLeader:
 		return refusal + ", having a leader"
 	}
-	if e.VotedFor == "" {
+	switch e.VotedFor {
+	case "":
 		return refusal + ", having voted in that term"
+	case e.Node:
+		return refusal + ", having voted for " + phrase.Form(len(voters), "itself", "themselves")
 	}
 	return refusal + ", having voted for " + e.VotedFor
+}
+
+// describeArrival returns the end of the sentence on n answers to a campaign, or "" if they have arrived in time.
+func describeArrival(e *rafttrace.Event, n int) string {
+	switch {
+	case e.IsLost:
+		return ", but the " + phrase.Form(n, "answer was", "answers were") + " lost"
+	case !e.HasArrived:
+		return ", but the " + phrase.Form(n, "answer has", "answers have") + " not arrived yet"
+	case e.IsLate:
+		return ", but the " + phrase.Form(n, "answer") + " arrived too late to count"
+	}
+	return ""
 }
 
 func describeRepair(e *rafttrace.Event) string {

@@ -3,6 +3,8 @@ package fault
 import (
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"conclave/engine/internal/node"
 	"conclave/engine/internal/scheduler"
@@ -69,7 +71,9 @@ func checkShape(w *node.World, numLogs int) error {
 	advice := ""
 	switch {
 	case numLogs == 1:
-		advice = " Separate the logs by |, as in LOGS 1 2 | 1 2 | 1."
+		replicas = max(dir.Replicas, fewestReplicas)
+		advice = " Separate the logs by |, as in LOGS 1 2 | 1 2" +
+			strings.Repeat(" | 1", replicas-2) + "."
 	// One more replica that is down leaves the size of a majority unchanged.
 	case numLogs%2 == 0:
 		replicas = numLogs + 1
@@ -86,6 +90,12 @@ func checkShape(w *node.World, numLogs int) error {
 // as 1 2 | 1 1 2, in which term 2 begins at two indexes.
 func checkLogs(logs [][]uint64, names []string) error {
 	for i, log := range logs {
+		if len(log) == 1 && looksLikeJoinedTerms(log[0]) {
+			digits := strings.Split(strconv.FormatUint(log[0], 10), "")
+			return view.Errorf(view.ErrLimit, "the log of %s is one entry of term %d, but a log begins "+
+				"with term 1. Put spaces between the terms, as in %s.",
+				names[i], log[0], strings.Join(digits, " "))
+		}
 		if len(log) == 0 || log[0] != 1 {
 			return view.Errorf(view.ErrLimit, "the log of %s does not begin with term 1, but a range "+
 				"starts with that entry on every replica. Put a 1 before each log.", names[i])
@@ -108,6 +118,12 @@ func checkLogs(logs [][]uint64, names []string) error {
 		}
 	}
 	return nil
+}
+
+// looksLikeJoinedTerms reports whether a number has several digits that could be a log, as 112 has.
+func looksLikeJoinedTerms(number uint64) bool {
+	digits := []byte(strconv.FormatUint(number, 10))
+	return len(digits) > 1 && digits[0] == '1' && slices.IsSorted(digits)
 }
 
 // findMismatch returns the first index at which two logs differ, and the first later one at which

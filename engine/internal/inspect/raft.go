@@ -54,8 +54,8 @@ type raftViewer struct {
 	limit     uint64
 	deadlines map[replicaID]base.Time
 
-	group   *replication.Group // the current group
-	leader  base.NodeID
+	group   *replication.Group          // the current group
+	leaders []base.NodeID               // several only if Election Safety is violated
 	records map[raft.EntryID]wal.Record // the contents of its recent entries
 }
 
@@ -70,15 +70,45 @@ func (b *raftViewer) view(d *ranges.Descriptor) view.Raft {
 	v.LeaderLease = view.Duration(w.Shared.Settings.LeaderLease)
 	_, _, v.FirstTerm = b.group.FirstConfig()
 	v.Violations = violationsOf(w, b.group)
-	b.leader = w.Leader(d.ID)
-	v.Leader = optionalName(w.Shared.Names, b.leader)
+	v.ElectedTerm = b.group.ElectedTerm()
 	members := slices.Sorted(slices.Values(b.group.Members.All()))
+	b.leaders = b.currentLeaders(members)
+	if b.leaders != nil {
+		v.Leader = w.Name(b.leaders[0])
+	}
 	b.readRecords(members)
 	for _, n := range members {
 		r := b.replica(n)
 		v.Term, v.Replicas = max(v.Term, r.Term), append(v.Replicas, r)
 	}
 	return v
+}
+
+// currentLeaders returns the live leaders of the highest term, unless a later term has been won.
+func (b *raftViewer) currentLeaders(members []base.NodeID) []base.NodeID {
+	w, id := b.sched.World, b.group.Range
+	first := w.Leader(id)
+	r, status := w.Replica(id, first)
+	if r == nil || status.Term < b.group.ElectedTerm() {
+		return nil
+	}
+	leaders := []base.NodeID{first}
+	for _, n := range members {
+		other, s := w.Replica(id, n)
+		if other != nil && n != first && s.Role == raft.Leader && s.Term == status.Term {
+			leaders = append(leaders, n)
+		}
+	}
+	return leaders
+}
+
+// matchOf returns the highest match index that a current leader holds for n.
+func (b *raftViewer) matchOf(n base.NodeID) (match uint64) {
+	for _, node := range b.leaders {
+		leader, _ := b.sched.World.Replica(b.group.Range, node)
+		match = max(match, leader.Raft.Match(n))
+	}
+	return match
 }
 
 // readRecords finds the contents of recent entries. A replica drops an entry from memory as soon as
@@ -109,8 +139,9 @@ func (b *raftViewer) replica(n base.NodeID) view.RaftReplica {
 	if v.Role == view.RoleDown {
 		return v
 	}
-	if leader, _ := w.Replica(id, b.leader); leader != nil {
-		v.Match, v.CutOff = leader.Raft.Match(n), w.Sim.Partitioned(b.leader, n)
+	v.Match = b.matchOf(n)
+	if len(b.leaders) == 1 {
+		v.CutOff = w.Sim.Partitioned(b.leaders[0], n)
 	} else {
 		v.CutOff = b.isInMinority(n)
 	}

@@ -58,6 +58,14 @@ func (p *properties) isLatestLeader(node base.NodeID, term uint64) bool {
 	return len(p.leaders) > 0 && p.leaders[len(p.leaders)-1] == leadership{node, term}
 }
 
+// ElectedTerm returns the highest term that a candidate has won, or 0.
+func (p *properties) ElectedTerm() (term uint64) {
+	for _, elected := range p.leaders {
+		term = max(term, elected.term)
+	}
+	return term
+}
+
 func (p *properties) report(v Violation) {
 	isKnown := func(old Violation) bool { return old.Property == v.Property }
 	if !slices.ContainsFunc(p.Violations, isKnown) {

@@ -66,14 +66,33 @@ func (a *Admin) describeElection(key, node string) string {
 		switch {
 		case c.Node != node:
 		case c.Role == view.RoleLeader:
+			if g := rafttrace.Group(a.cluster, c.Range); g != nil && c.Term < g.ElectedTerm {
+				return fmt.Sprintf("%s is a stale leader of %s: it has not learned of term %d", node, c.Range, g.ElectedTerm)
+			}
 			return leaderSentence(node, c.Range, c.Term) + a.pointToWhy(c.Range)
-		case a.cluster.IsQuiescent():
-			return node + " campaigned in " + c.Range + " and was not elected"
 		default:
-			return node + " is campaigning in " + c.Range
+			return a.describeCampaign(node, c.Range)
 		}
 	}
 	return ""
+}
+
+// describeCampaign reports how the campaign of a node that does not lead has gone.
+func (a *Admin) describeCampaign(node, rangeName string) string {
+	if !a.cluster.IsQuiescent() {
+		return node + " is campaigning in " + rangeName
+	}
+	var campaign *rafttrace.Event
+	if g := rafttrace.Group(a.cluster, rangeName); g != nil {
+		campaign = rafttrace.LastCampaign(a.cluster.Trace(0), g, node)
+	}
+	switch {
+	case campaign == nil:
+		return node + " does not lead " + rangeName
+	case campaign.HasWon:
+		return fmt.Sprintf("%s won term %d in %s, but no longer leads", node, campaign.Term, rangeName)
+	}
+	return node + " campaigned in " + rangeName + " and was not elected"
 }
 
 func leaderSentence(node, rangeName string, term uint64) string {
