@@ -238,21 +238,22 @@ func testReport(t *testing.T, url, _ string) {
 // testRetries runs transactions twice, with 1 and then 2 in place of #.
 func testRetries(t *testing.T, url, direct string) {
 	const order = "BEGIN | INSERT INTO t VALUES (nextval('ids')) RETURNING 'text', n | "
-	for script, warns := range map[string]bool{
-		"TABLE v": true, "E TABLE v | S": true,
-		order + "INSERT INTO t VALUES (#), (1) | COMMIT":                          true,
-		"BEGIN | SELECT nextval('ids') | INSERT INTO t VALUES (#), (#0) | COMMIT": false,
-		"BEGIN | E SELECT nextval('ids') | S | INSERT INTO t VALUES (#) | COMMIT": true,
+	const duplicate, unchecked = "possible duplicate: T1", "T2 looks like its retry. Its statements show no certain"
+	for script, want := range map[string]string{
+		"TABLE v": unchecked, "E TABLE v | S": unchecked,
+		order + "INSERT INTO t VALUES (#), (1) | COMMIT":                          duplicate,
+		"BEGIN | SELECT nextval('ids') | INSERT INTO t VALUES (#), (#0) | COMMIT": unchecked,
+		"BEGIN | E SELECT nextval('ids') | S | INSERT INTO t VALUES (#) | COMMIT": duplicate,
 		"BEGIN | B INSERT INTO t SELECT nextval('ids') RETURNING n | S | " +
-			"INSERT INTO t VALUES (#) | COMMIT": true,
+			"INSERT INTO t VALUES (#) | COMMIT": duplicate,
 	} {
 		connect(t, direct).run("ALTER SEQUENCE ids RESTART")
 		s, address := startProxy(t, url, "unknown-committed")
 		c := connect(t, address)
 		c.expect(strings.ReplaceAll(script, "#", "1"), "40003, I")
 		c.run(strings.ReplaceAll(script, "#", "2"))
-		if got := s.faults.LostAnswers(); (got != "") != warns {
-			t.Errorf("%s: got %q", script, got)
+		if got := s.faults.LostAnswers(); !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q", script, got, want)
 		}
 	}
 }
