@@ -53,7 +53,7 @@ var characters = map[rune]byte{
 	'▁': '_', '▂': '_', '▃': '.', '▄': '-', '▅': '=', '▆': '+', '▇': '*', '█': '#',
 
 	// Punctuation.
-	'…': '~', '–': '-', '×': 'x', '“': '"', '”': '"', '»': '>', '§': 'S', utf8.RuneError: '?',
+	'…': '~', '–': '-', '×': 'x', '“': '"', '”': '"', '»': '>', '§': 'S', '\u00a0': ' ', utf8.RuneError: '?',
 }
 
 // Replace returns text with each symbol replaced by its character. Letters stay, and so does a symbol

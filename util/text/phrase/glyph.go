@@ -72,7 +72,8 @@ func isSimple(r rune) bool {
 		return r >= ' '
 	}
 	switch r {
-	case '✗', '✓', '⋮', '…', '←', '→', '↑', '↓', '↺', '↻', '·', '•', '–', '×', '‖', '“', '”', '»', '§', '≤', '≥':
+	case '✗', '✓', '⋮', '…', '←', '→', '↑', '↓', '↺', '↻', '·', '•', '–', '×', '‖', '“', '”', '»', '§', '≤', '≥',
+		'\u00a0':
 		return true
 	}
 	return r >= 0x2500 && r < 0x25fd // box drawing, blocks, and shapes such as ● and ○
