@@ -26,9 +26,7 @@ the database in DATABASE_URL and the PG* variables. Quote each whole command:
 A suite is a TOML file whose keys are the flags below, with a table [commands]
 of names and shell commands. Each pair of the named commands is raced.`,
 		Tail: `The exit code is 1 for a race, fault or invariant, and 2 if there is no verdict.
-The warnings are error, conflict, partial, answer, overwrite, queue and order.
-Serial runs and the runs that judge or confirm a finding may exceed a limit.
-With --run-limit, --time-limit has no default.`,
+The warnings are error, conflict, partial, answer, overwrite, queue and order.`,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) { declareFlags(opts, f) },
 		Run: func(o *repl.Options, args []string) int {
 			opts.Commands = args
@@ -69,7 +67,7 @@ func declareFlags(opts *Options, f *flag.FlagSet) {
 	f.StringVar(&opts.Save, "save", "", "write the first finding to `FILE`, for conclave dash")
 	f.Func("timeout", "give one run of a command the time `T` (default 30s)", flagvalue.Duration(&opts.Timeout))
 	f.Func("time-limit", "end a search after the time `T` (default 1m)", flagvalue.Duration(&opts.TimeLimit))
-	f.Func("run-limit", "try no new schedule or fault after `N` runs", func(v string) (err error) {
+	f.Func("run-limit", "try nothing new after `N` runs; replaces the default time", func(v string) (err error) {
 		opts.RunLimit, err = strconv.Atoi(v)
 		if err != nil || opts.RunLimit < 1 {
 			return errors.New("takes a whole number of 1 or more")
