@@ -91,8 +91,7 @@ func (t *Txn) readNewLeader(p *Participant, v *engine.TraceView) {
 	if p.Learned != nil && p.Learned.Record == nil && p.Learned.Node != v.Node {
 		p.Learned = nil // an abort without an entry was only in the old leader's memory
 	}
-	hasOutlivedCoordinator := t.Coordinator.Crash != nil && t.hasLearned(p)
-	isMidProtocol := (p.Pending != nil && !hasOutlivedCoordinator) || p.IsInDoubt()
+	isMidProtocol := (p.Pending != nil && !t.hasOutlivedCoordinator(p)) || p.IsInDoubt()
 	hadLocks := t.node(old).locks > 0 || p.lockLoss != nil
 	isLoggingOutcome := p.Learned != nil && p.Learned.Record != nil && p.Learned.Record.IsPending()
 	hasLostEntry := t.loseOverwritten(p, p.noOp, v)

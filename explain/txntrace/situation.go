@@ -212,12 +212,18 @@ func (t *Txn) participantSituation(p *Participant) Situation {
 		return Situation{Stage: BeforeLogging, Word: view.RecordCommitted}
 	case isAsked && t.Coordinator.isWaiting && t.Coordinator.Wait.Node == p.Node:
 		return Situation{Stage: WhileWaiting}
-	case isAsked:
+	case isAsked && !t.hasOutlivedCoordinator(p):
 		return Situation{Stage: BeforeReply}
 	case t.node(p.Node).locks > 0 && p.Learned == nil:
 		return Situation{Stage: WhileLocking}
 	}
 	return Situation{}
+}
+
+// hasOutlivedCoordinator reports whether a participant knows the outcome, and its coordinator has crashed. Nobody
+// then waits for its reply to that coordinator's request.
+func (t *Txn) hasOutlivedCoordinator(p *Participant) bool {
+	return t.Coordinator.Crash != nil && t.hasLearned(p)
 }
 
 // owesAckOfAbort reports whether a participant has yet to acknowledge an ABORT.
