@@ -24,16 +24,15 @@ var (
 	correctionsFile = flag.String("corrections", "testdata/corrections.txt", "the runs that differ on purpose")
 )
 
-// unreleased matches a line with a setting or a crash point that the last release lacks. Neither program runs it.
-var unreleased = regexp.MustCompile(`SET (without|ask-peers|votes) |presumed-nothing| (no|abort)\.[a-z]+\b`)
+// unreleased matches a line with a statement or a setting that the last release lacks. Neither program runs it.
+var unreleased = regexp.MustCompile(
+	`LOGS |SET raft |one-vote|forced-vote|forced-entry|commit-quorum|own-term-commit|consistency-check`)
 
 // comparedSeeds returns the number of a scenario's seeds that are compared with the release.
 func comparedSeeds(s *scenario) uint64 {
 	switch {
 	case slices.Contains(s.events, covAutoCheckpoint):
 		return 0 // its scripts write megabytes
-	case s == withoutScenario, s == abortScenario:
-		return 0 // the release lacks their settings
 	case s == swarmScenario, s == statementScenario:
 		return 150
 	case s == serviceScenario, s == sagaScenario, s == sqlScenario:
