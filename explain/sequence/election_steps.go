@@ -33,7 +33,7 @@ func OfElection(election *rafttrace.Election, g *view.Raft, nodes []string) *Cha
 	c.addNodes(nodes, isDrawn)
 	c.addNote("Only the requests that were answered are drawn, each with its answer.")
 	if numLeftOut > 0 {
-		c.addNote(phrase.Count(numLeftOut, "earlier campaign is", "earlier campaigns are") + " left out.")
+		c.addNote("%s left out.", phrase.Count(numLeftOut, "earlier campaign is", "earlier campaigns are"))
 	}
 	return c.Chart
 }
