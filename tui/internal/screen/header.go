@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strconv"
+	"strings"
 
 	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/scene"
@@ -39,8 +40,13 @@ func (p *painter) drawHeader() {
 	if step.MissingRule != "" { // it must fit, because it changes the meaning of everything below
 		missingRule = "without " + step.MissingRule
 		protocol := summaries[len(summaries)-1]
-		others := len(progress) + len(missingRule) + len(protocol) + 3*gap
-		maxNameWidth = min(maxNameWidth, max(left.W-edgeWidth-others, 1))
+		room := left.W - edgeWidth - len(missingRule) - 3*gap
+		if progress != "" && len(progress)+len(protocol) >= room {
+			progress = fmt.Sprintf("%d/%d", step.Number, step.Count)
+			protocol, _, _ = strings.Cut(protocol, ",") // without the replicas and the clocks
+			summaries = append(summaries, protocol)
+		}
+		maxNameWidth = min(maxNameWidth, max(room-len(progress)-len(protocol), 1))
 	}
 	name := cmp.Or(p.s.Script.Name, "conclave")
 	x := a.PutIn(edgeWidth, 0, maxNameWidth, name, style.Strong) + gap
