@@ -2,6 +2,7 @@ package explore
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -110,11 +111,18 @@ func TestPlainEndingIsTerminal(t *testing.T) {
 	}
 }
 
+// refusedSettings matches the settings that need clocks or unbounded terms, which EXPLORE cannot model.
+var refusedSettings = regexp.MustCompile(`SET (leader-lease 3ms|raft paper|timestamps (local|hlc|truetime))`)
+
 func checkPlainEnding(t *testing.T, script string) {
 	p, errs := Read("x.kv", []byte(script))
-	if len(errs) > 0 && strings.Contains(errs[0].Error(), "UNSUPPORTED: EXPLORE") {
-		t.Skip(errs[0]) // the setting needs clocks
-	} else if len(errs) > 0 {
+	if refusedSettings.MatchString(script) {
+		if len(errs) == 0 || !strings.Contains(errs[0].Error(), "UNSUPPORTED: EXPLORE") {
+			t.Errorf("got %v, want a refusal of:\n%s", errs, script)
+		}
+		return
+	}
+	if len(errs) > 0 {
 		t.Fatal(errs)
 	}
 	s, err := p.search(Options{States: 1500})
