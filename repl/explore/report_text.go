@@ -1,0 +1,234 @@
+package explore
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"conclave/explain/verdict"
+	"conclave/repl/lang"
+	"conclave/util/text/phrase"
+)
+
+// Text returns the report as text.
+func (r *Report) Text() string {
+	var b strings.Builder
+	b.WriteString(r.textWithoutLimits())
+	for _, limit := range r.verdictLimits {
+		for _, line := range wrapIndented(lang.Escape(verdict.Line(limit)), reportWidth) {
+			b.WriteString(line + "\n")
+		}
+	}
+	return b.String()
+}
+
+func (r *Report) textWithoutLimits() string {
+	var b strings.Builder
+	line := lineWriter(&b)
+	faults := r.limits.String()
+	if r.program.contains(killsNode) {
+		faults += " besides the script's KILL"
+	}
+	if r.schedule.isBounded {
+		line("%s: %s, with %s, and %v.", lang.Escape(r.program.Name), r.program.sessions(), faults, r.schedule)
+	} else {
+		line("%s: %s, in every interleaving, with %s.", lang.Escape(r.program.Name), r.program.sessions(), faults)
+	}
+	if cfg, _ := r.program.clusterConfig(); cfg.Replicas > 1 {
+		line("Syncs and Raft messages are not reordered or lost, but a " +
+			"crash may come between them, and any replica may be the first candidate.")
+	}
+	if r.program.dropsValues {
+		line("The values in a schedule are not computed here: such a write stores the name of its transaction.")
+	}
+	if len(r.program.ignored) > 0 {
+		line("Ignored, because the model checker orders the events: %s.", r.program.ignoredKeywords())
+	}
+	if text := r.program.expectations.summary(r.expect); text != "" {
+		line("%s", text)
+	}
+	line("")
+	line("%s, %s, %s", phrase.Count(r.States, "state"), phrase.Count(r.Choices, "transition"),
+		phrase.Count(r.Ends, "terminal state"))
+	r.writeResults(line)
+	r.writeCommitPairs(line)
+	r.writeTogether(line)
+	if r.blocked > 0 {
+		line("")
+		line("%s blocked. For example, after %s:",
+			phrase.Count(r.blocked, "terminal state is", "terminal states are"),
+			phrase.Count(r.blockedAt, "transition"))
+		for l := range strings.SplitSeq(strings.TrimSpace(r.blockedWhy), "\n") {
+			line("  %s", l)
+		}
+	}
+	line("")
+	r.writeVerdict(&b, line)
+	r.writeUnneededRule(line)
+	return b.String()
+}
+
+// lineWriter returns a function that formats a line, wraps it, and writes it to b.
+func lineWriter(b *strings.Builder) func(format string, args ...any) {
+	return func(format string, args ...any) {
+		for _, l := range wrapIndented(fmt.Sprintf(format, args...), reportWidth) {
+			b.WriteString(l + "\n")
+		}
+	}
+}
+
+// previewText returns the results of a preview, for a reader who waits for the full search.
+func (r *Report) previewText() string {
+	var b strings.Builder
+	line := lineWriter(&b)
+	line("A quick search with %v has found no violation.", r.schedule)
+	r.writeResults(line)
+	r.writeCommitPairs(line)
+	r.writeTogether(line)
+	line("")
+	if r.blocked > 0 {
+		line("A run can end blocked.")
+	}
+	line("The full search goes on, and may find more.")
+	line("")
+	return b.String()
+}
+
+// writeVerdict writes the last paragraph of the report.
+func (r *Report) writeVerdict(b *strings.Builder, line func(string, ...any)) {
+	switch {
+	case r.Wrong != "":
+		line("VIOLATION after %s: %s.", phrase.Count(r.Length, "transition"),
+			lang.Escape(strings.TrimSuffix(r.Wrong, ".")))
+		line("Counterexample:")
+		line("")
+		for l := range strings.SplitSeq(strings.TrimSpace(r.Script), "\n") {
+			b.WriteString("  " + l + "\n")
+		}
+	case r.Unfired != "":
+		line("FAILED: %s. Move or remove that crash point.", r.Unfired)
+	case r.Whole && verdict.Judge(false, r.verdictLimits) == verdict.None:
+		line("No verdict: every order was tried, but not every order could be checked.")
+	case r.Whole:
+		unless := "a node is down"
+		if r.program.hasOwnFaults() {
+			unless += " or the script has partitioned the network or damaged a disk"
+		}
+		if r.program.contains(func(st lang.Stmt) bool { return lang.Keyword(st) == "PREPARE" }) {
+			unless += " or a transaction prepared by name is undecided"
+		}
+		line("Exhaustive. In every state each transaction is atomic, the results reported to "+
+			"clients are true, and reads satisfy the requested isolation level. "+
+			"In every terminal state nothing is in doubt, unless %s.", unless)
+		if r.expect && r.program.expectations.checkable > 0 {
+			line("The required expectations hold in every order.")
+		}
+	case r.Why == "":
+		r.writeBoundedVerdict(line)
+	default:
+		r.writeCoverage(line)
+	}
+}
+
+// writeBoundedVerdict ends the report of a search that has used up its budget of delays.
+func (r *Report) writeBoundedVerdict(line func(string, ...any)) {
+	if verdict.Judge(false, r.verdictLimits) == verdict.None {
+		line("No verdict: not every order that was tried could be checked.")
+		return
+	}
+	exception := ""
+	if r.schedule.maxDelays > 0 {
+		exception = ", except for those delays"
+	}
+	line("No violation was found with %v. That is no proof: the oldest message or sync always went first%s. "+
+		"Another order may have other results, or a violation.", r.schedule, exception)
+	for _, p := range r.unfiredInBudget {
+		line("In no order that was tried did %s crash at %s as the script asks.", p.node, p.point)
+	}
+}
+
+// writeCoverage ends the report of a search that was interrupted, or has reached a limit.
+func (r *Report) writeCoverage(line func(string, ...any)) {
+	line("Not exhaustive: %s. No violation was found in the states visited.", r.Why)
+	prefix := phrase.Count(r.covered.Depth, "transition")
+	if r.covered.Depth == 1 {
+		prefix = "transition"
+	}
+	if r.schedule.isBounded {
+		prefix += ", with " + r.schedule.String()
+	}
+	line("Covered: every interleaving of at least the first %s. Not expanded: %s.",
+		prefix, phrase.Count(r.covered.Left, "state"))
+	if p := r.previews; p != nil {
+		search := "a search"
+		if p.isCutShort {
+			search = "an unfinished search"
+		}
+		line("The results include those of %s with %v (%s more).", search, p.last,
+			phrase.Count(p.numStates, "state"))
+	}
+	if !r.stopped {
+		line("To go further, give conclave explore a larger --memory or --states. To try fewer orders, give it " +
+			"a small --delays. To accept this search, give it --allow-incomplete.")
+	}
+}
+
+// String describes the fault budget.
+func (f faultCounts) String() string {
+	some := func(n int, one, many string) string {
+		if n == 0 {
+			return "no " + one
+		}
+		return fmt.Sprintf("up to %d %s", n, phrase.Form(n, one, many))
+	}
+	list := []string{some(f.crashes, "crash", "crashes")}
+	if f.drops > 0 {
+		list = append(list, some(f.drops, "lost message", "lost messages"))
+	}
+	if f.dups > 0 {
+		list = append(list, some(f.dups, "duplicated message", "duplicated messages"))
+	}
+	return strings.Join(list, ", ")
+}
+
+// sessions lists the session names, as in "alice and carol".
+func (p *Program) sessions() string {
+	var names []string
+	for _, t := range p.threads {
+		names = append(names, t.session)
+	}
+	return phrase.And(names)
+}
+
+func (p *Program) ignoredKeywords() string {
+	var words []string
+	for _, st := range p.ignored {
+		if w := lang.Keyword(st.Node); !slices.Contains(words, w) {
+			words = append(words, w)
+		}
+	}
+	return strings.Join(words, ", ")
+}
+
+// label names a statement, as in "alice COMMIT".
+func (p *Program) label(thread, at int) string {
+	return p.threads[thread].session + " " + p.statementLabel(thread, at)
+}
+
+// statementLabel returns the text of a statement, with its line number if the session has the same
+// statement twice.
+func (p *Program) statementLabel(thread, at int) string {
+	t := p.threads[thread]
+	text := t.stmts[at].Canonical()
+	same := 0
+	for _, st := range t.stmts {
+		if st.Canonical() == text {
+			same++
+		}
+	}
+	label := lang.Escape(text)
+	if same > 1 {
+		label += fmt.Sprintf(" (line %d)", t.stmts[at].Pos.Line)
+	}
+	return label
+}
