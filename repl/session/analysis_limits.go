@@ -30,7 +30,7 @@ func (an analyzer) configFor(call *stmt.Call) Config {
 func (s *Sessions) chosenSettings() settings.Settings {
 	chosen := s.settings
 	if s.dir != nil && !s.dir.gc.isExplicit {
-		chosen.GC = false
+		chosen.KeepVersions = true
 	}
 	return chosen
 }

@@ -65,7 +65,7 @@ func (s *Sessions) engineOptions(topology settings.Topology) engine.Options {
 	return engine.Options{
 		Nodes: topology.Nodes, Seed: topology.Seed, Splits: topology.Splits,
 		Replicas: topology.Replicas,
-		Settings: s.settings.Engine(), KeepVersions: !s.settings.GC, KeepOutcomes: true,
+		Settings: s.settings.Engine(), KeepVersions: s.settings.KeepVersions, KeepOutcomes: true,
 		Trace: s.settings.Trace, History: s.settings.History != settings.KeepNone,
 		OneRange: topology.OneRange, Names: topology.Names,
 	}
@@ -303,7 +303,7 @@ func handleSet(s *Sessions, call *callState, st lang.Set) *Error {
 		return errs.From(err)
 	}
 	call.stateLimitsOfSet(s, st, set)
-	s.cluster.SetKeepVersions(!set.GC)
+	s.cluster.SetKeepVersions(set.KeepVersions)
 	s.cluster.SetHistory(set.History != settings.KeepNone)
 	s.limitHistory(set.History.Max())
 	// The grader reads the trace between statements, so AFTER must not shorten it during one.

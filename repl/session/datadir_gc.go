@@ -46,7 +46,7 @@ func (g *folderGC) beforeStatement(s *Sessions, st lang.Stmt) bool {
 
 // afterSet must be called after SET gc. It adds a note if that has released a stored offset.
 func (g *folderGC) afterSet(s *Sessions, call *callState) {
-	if hold, isHeld := s.jobs.OldestHold(); isHeld && s.settings.GC {
+	if hold, isHeld := s.jobs.OldestHold(); isHeld && !s.settings.KeepVersions {
 		call.Note("unlike automatic gc, this may delete the changes after a stored offset, such as " +
 			lang.Quote(hold.Key) + ", once its service has ended; SET gc off keeps them")
 	}
@@ -56,13 +56,13 @@ func (g *folderGC) afterSet(s *Sessions, call *callState) {
 
 // retainBacklogs also applies while gc is off, because a long LOAD collects old versions even then.
 func (g *folderGC) retainBacklogs(s *Sessions) {
-	isRequested := g.isExplicit && s.settings.GC
+	isRequested := g.isExplicit && !s.settings.KeepVersions
 	s.jobs.RetainBacklogs(!isRequested)
 }
 
 // maybeEnable turns on the setting gc if the folder is large, and reports whether it did.
 func (g *folderGC) maybeEnable(s *Sessions) bool {
-	if g.isExplicit || s.settings.GC || diskBytes(s.cluster) <= gcThreshold {
+	if g.isExplicit || !s.settings.KeepVersions || diskBytes(s.cluster) <= gcThreshold {
 		return false
 	}
 	s.Tooling().EnableAutomaticGC()
@@ -74,7 +74,7 @@ func (g *folderGC) maybeEnable(s *Sessions) bool {
 
 // EnableAutomaticGC is like SET gc on, but the stored offsets in a data folder keep their backlogs.
 func (t Tooling) EnableAutomaticGC() {
-	t.sessions.settings.GC = true
+	t.sessions.settings.KeepVersions = false
 	t.sessions.cluster.SetKeepVersions(false)
 }
 
@@ -82,7 +82,7 @@ func (t Tooling) EnableAutomaticGC() {
 // back, and the folder has doubled since it was opened or since the last notice. Otherwise it returns "".
 func (t Tooling) TakeGCNotice() string {
 	s := t.sessions
-	if s.dir == nil || !s.settings.GC || !s.jobs.MayHaveHold() {
+	if s.dir == nil || s.settings.KeepVersions || !s.jobs.MayHaveHold() {
 		return ""
 	}
 	g := &s.dir.gc
@@ -108,7 +108,7 @@ func (t Tooling) TakeGCNotice() string {
 // grown. It must be called before End, which ends the services that are running.
 func (t Tooling) ClosingGCNotice() string {
 	s := t.sessions
-	if s.dir == nil || !s.settings.GC {
+	if s.dir == nil || s.settings.KeepVersions {
 		return ""
 	}
 	hold, isHeld := s.jobs.OldestHold()

@@ -189,11 +189,11 @@ func (l *loadRun) limitMemory() {
 	set := &l.sessions.settings
 	// Do nothing until the load has begun more transactions than the limit, or if the settings
 	// bound memory already.
-	if l.Begun <= max(loadHistoryLimit, set.History.Max()) || set.GC &&
+	if l.Begun <= max(loadHistoryLimit, set.History.Max()) || !set.KeepVersions &&
 		set.History != settings.KeepAll {
 		return
 	}
-	if !l.bounded && !set.GC {
+	if !l.bounded && set.KeepVersions {
 		l.sessions.jobs.RetainBacklogs(true)
 	}
 	l.bounded = true
@@ -229,7 +229,7 @@ func (l *loadRun) end() *load.Report {
 		if l.restoreGC != nil {
 			l.restoreGC()
 		}
-		s.cluster.SetKeepVersions(!s.settings.GC)
+		s.cluster.SetKeepVersions(s.settings.KeepVersions)
 		l.call.Note("old versions and history were dropped; a high SET history n keeps them")
 		if hold, isHeld := s.jobs.OldestHold(); isHeld {
 			l.call.Note("the versions after the offset " + lang.Quote(hold.Key) + " were kept for its service")

@@ -289,7 +289,7 @@ func (r *modelRun) checkLocks() {
 
 // checkPast compares the snapshot of a recent commit, and the change feed from there on.
 func (r *modelRun) checkPast() {
-	if len(r.timestamps) == 0 || r.s.settings.GC {
+	if len(r.timestamps) == 0 || !r.s.settings.KeepVersions {
 		return
 	}
 	first := max(0, len(r.timestamps)-1-r.IntN(6))

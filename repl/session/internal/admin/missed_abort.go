@@ -38,7 +38,7 @@ func (a *Admin) isPassedByAbort(t warning.Trigger, votes []result.Participant) b
 		return hasOnlyVotedNo
 	case id == crashpoint.VotesIn:
 		hasYesVotes := !slices.ContainsFunc(votes, func(p result.Participant) bool { return p.Vote != view.VoteYes })
-		return a.Host.Settings().StopsAtNo && !hasYesVotes
+		return !a.Host.Settings().CollectAllVotes && !hasYesVotes
 	case !rules.AcknowledgesAbort:
 		return true
 	}

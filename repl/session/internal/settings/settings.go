@@ -25,13 +25,15 @@ type Settings struct {
 	// These are true if the value is from a SET of that setting which the user has written.
 	isIsolationChosen, isModeChosen bool
 
-	onePhase, abortRecord    sitesSwitch
-	parallel, GC, checkpoint bool
-	AsksPeers, StopsAtNo     bool
-	isThesisRaft             bool
-	Protocol                 engine.Protocol
-	deadlock                 engine.DeadlockPolicy
-	Without                  engine.Rule
+	// The engine's options have these names too. Each is true for the second of its setting's two
+	// words: NoPeerInquiry for ask-peers off, and CollectAllVotes for votes all.
+	orderedPrepare, noCheckpoint, KeepVersions bool
+	noPeerInquiry, CollectAllVotes, paperRaft  bool
+
+	onePhase, abortRecord sitesSwitch
+	Protocol              engine.Protocol
+	deadlock              engine.DeadlockPolicy
+	Without               engine.Rule
 
 	History Limit // transactions kept for CHECK
 	Journal Limit // statements kept for BACK and SAVE
@@ -138,9 +140,9 @@ var defaults = sync.OnceValue(func() (s Settings) {
 func (s Settings) Engine() engine.Settings {
 	return engine.Settings{
 		TwoPhaseAlways: !s.onePhase.effective, AbortRecord: s.abortRecord.effective,
-		OrderedPrepare: !s.parallel, NoCheckpoint: !s.checkpoint,
-		NoPeerInquiry: !s.AsksPeers, CollectAllVotes: !s.StopsAtNo,
-		Protocol: s.Protocol, Election: s.election, PaperRaft: !s.isThesisRaft,
+		OrderedPrepare: s.orderedPrepare, NoCheckpoint: s.noCheckpoint,
+		NoPeerInquiry: s.noPeerInquiry, CollectAllVotes: s.CollectAllVotes,
+		Protocol: s.Protocol, Election: s.election, PaperRaft: s.paperRaft,
 		Sync: s.Sync, LatencyMin: s.EffectiveLatency().Min, LatencyMax: s.EffectiveLatency().Max,
 		VoteTimeout: s.VoteTimeout, Inquiry: s.Inquiry, LockLease: s.LockLease,
 		LockTimeout: s.LockTimeout, Deadlock: s.deadlock, Without: s.Without,
@@ -160,7 +162,7 @@ func (s *Settings) Apply(st lang.Set) {
 	case *Dialect:
 		*f = Dialect(st.Word)
 	case *bool:
-		*f = st.Word == lang.SettingValues(st.Name)[0]
+		*f = st.Word == lang.SettingValues(st.Name)[1]
 	case *sitesSwitch:
 		f.configured, f.effective = st.Word == "on", st.Word == "on"
 	case *engine.Protocol:
@@ -206,18 +208,19 @@ func (s Settings) IsChosen(name string) bool {
 }
 
 // field returns a pointer to the named setting. Its type decides how the setting is parsed and
-// printed. A bool is true for the first of the setting's two words.
+// printed. A bool is true for the second of the setting's two words.
 func (s *Settings) field(name string) any {
 	return map[string]any{
 		"dialect": &s.Dialect, "abort-record": &s.abortRecord,
 		"isolation": &s.Isolation, "mode": &s.Mode, "one-phase": &s.onePhase,
-		"protocol": &s.Protocol, "prepare": &s.parallel, "gc": &s.GC, "checkpoint": &s.checkpoint,
+		"protocol": &s.Protocol, "prepare": &s.orderedPrepare,
+		"gc": &s.KeepVersions, "checkpoint": &s.noCheckpoint,
 		"history": &s.History, "journal": &s.Journal, "trace": &s.Trace,
 		"sync": &s.Sync, "latency": &s.latency, "keepalive": &s.Keepalive, "election": &s.election,
 		"vote-timeout": &s.VoteTimeout, "inquiry": &s.Inquiry, "lock-lease": &s.LockLease,
 		"lock-timeout": &s.LockTimeout, "lock-ttl": &s.lockTTL, "leader-lease": &s.LeaderLease,
 		"timestamps": &s.Timestamps, "max-offset": &s.MaxOffset, "deadlock": &s.deadlock,
-		"without": &s.Without, "ask-peers": &s.AsksPeers, "votes": &s.StopsAtNo, "raft": &s.isThesisRaft,
+		"without": &s.Without, "ask-peers": &s.noPeerInquiry, "votes": &s.CollectAllVotes, "raft": &s.paperRaft,
 	}[name]
 }
 
@@ -243,9 +246,9 @@ func (s Settings) Value(name string) string {
 	case *bool:
 		words := lang.SettingValues(name)
 		if *f {
-			return words[0]
+			return words[1]
 		}
-		return words[1]
+		return words[0]
 	case *int:
 		return strconv.Itoa(*f)
 	case fmt.Stringer: // a switch, protocol, policy, limit, duration or latency
