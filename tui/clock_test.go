@@ -215,7 +215,7 @@ func TestTimeStopsOnlyWhenNothingCanChange(t *testing.T) {
 		"DROP n2 n1",
 		"RECOVER ALL", "HEAL", "KILL alice", "DISK n2 FAIL",
 	}
-	for seed := range uint64(testsize.Scale(3, 10, 200)) {
+	for seed := range testsize.Seeds(t, uint64(testsize.Scale(3, 10, 200))) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(seed, 3))

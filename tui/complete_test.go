@@ -32,7 +32,7 @@ func TestScreensAreComplete(t *testing.T) {
 		t.Run(fmt.Sprintf("%dx%d", size[0], size[1]), func(t *testing.T) {
 			t.Parallel()
 			tally := &omissionTally{counts: map[string]int{}, examples: map[string]failedScreen{}}
-			for seed := range cmp.Or(*numLectures, testsize.Scale(2, 21, 105)) {
+			for seed := range testsize.Seeds(t, cmp.Or(*numLectures, testsize.Scale(2, 21, 105))) {
 				t.Run(fmt.Sprint(seed), func(t *testing.T) {
 					tally.playLecture(newHarness(t, "", size[0], size[1]), seed)
 				})

@@ -72,7 +72,7 @@ func TestScriptKeysAgreeWithAStack(t *testing.T) {
 	for s := newHarness(t, navigatedScript, 80, 24); len(straight) <= last; s.press("space") {
 		straight = append(straight, visit{step: len(straight), position: s.position()})
 	}
-	for seed := range testsize.PickExhaustive(2, 100) {
+	for seed := range testsize.Seeds(t, testsize.PickExhaustive(2, 100)) {
 		r := rand.New(rand.NewPCG(uint64(seed), 4))
 		s := newHarness(t, navigatedScript, 80, 24)
 		stack := []visit{straight[0]}
@@ -126,7 +126,7 @@ func TestScriptKeysAgreeWithAStack(t *testing.T) {
 func TestEveryPauseIsTrueAndCanBeReturnedTo(t *testing.T) {
 	t.Parallel()
 	numPartialSends := 0
-	for seed := range testsize.PickExhaustive(3, 140) {
+	for seed := range testsize.Seeds(t, testsize.PickExhaustive(3, 140)) {
 		r := rand.New(rand.NewPCG(uint64(seed), 5))
 		setup := randomSetups[2*seed%len(randomSetups)] +
 			"; SPLIT x ON n2; MSET ann 0 tom 0; a: BEGIN ON n1\n" +
@@ -327,7 +327,7 @@ func TestWarningCountsAllLaterCommits(t *testing.T) {
 // Arrows alone never change a run, and its saved script reproduces the faults of its revisits.
 func TestRandomRevisits(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(testsize.PickExhaustive(3, 60)) {
+	for seed := range testsize.Seeds(t, uint64(testsize.PickExhaustive(3, 60))) {
 		r := rand.New(rand.NewPCG(seed, 3))
 		s := newHarness(t, "", 80, 24).withoutScenes().
 			enter(randomSetups[int(seed)%len(randomSetups)], transfer)

@@ -296,7 +296,7 @@ func stateOf(sess *session.Sessions) string {
 // the saved script of the REPL.
 func TestPlayedRunEqualsREPL(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(testsize.PickExhaustive(7, 100)) {
+	for seed := range testsize.Seeds(t, uint64(testsize.PickExhaustive(7, 100))) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		s, plain := newHarness(t, "", 80, 24).withoutScenes().ctrl('o'),
 			newHarness(t, "", 80, 24).m.world.Sessions
@@ -342,7 +342,7 @@ func TestPlayedRunEqualsREPL(t *testing.T) {
 func TestPausedRunEqualsSavedScript(t *testing.T) {
 	t.Parallel()
 	interventions := 0
-	for seed := range uint64(testsize.PickExhaustive(7, 100)) {
+	for seed := range testsize.Seeds(t, uint64(testsize.PickExhaustive(7, 100))) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		s := newHarness(t, "", 80, 24).withoutScenes().
 			enter(randomSetups[int(seed)%len(randomSetups)])

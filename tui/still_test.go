@@ -65,7 +65,7 @@ func (s *harness) checkStillness(lines []string) {
 
 func TestTableMovesAtMostOnceInFourLines(t *testing.T) {
 	const numLines = 20
-	for seed := range testsize.Scale(1, 4, 24) {
+	for seed := range testsize.Seeds(t, testsize.Scale(1, 4, 24)) {
 		for _, size := range [][2]int{{80, 24}, {120, 30}, {120, 40}} {
 			t.Run(fmt.Sprint(seed, size), func(t *testing.T) {
 				t.Parallel()
@@ -77,7 +77,7 @@ func TestTableMovesAtMostOnceInFourLines(t *testing.T) {
 
 func TestTableIsStillWithReplicas(t *testing.T) {
 	t.Parallel()
-	for seed := range testsize.Scale(1, 2, 4) {
+	for seed := range testsize.Seeds(t, testsize.Scale(1, 2, 4)) {
 		s := newHarness(t, "", 120, 40).enter("CLUSTER REPLICAS 3")
 		s.checkStillness(linesWithoutFaults(seed, 20))
 	}

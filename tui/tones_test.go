@@ -36,7 +36,7 @@ func TestTonesOfLessonsAreOnlyColour(t *testing.T) {
 }
 
 func TestTonesOfRandomRunsAreOnlyColour(t *testing.T) {
-	for seed := range testsize.Scale(2, 8, 60) {
+	for seed := range testsize.Seeds(t, testsize.Scale(2, 8, 60)) {
 		t.Run(fmt.Sprint("seed_", seed), func(t *testing.T) {
 			checkTones(t, seed, func(observe func(*harness)) {
 				r := rand.New(rand.NewPCG(uint64(seed), 68))

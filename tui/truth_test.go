@@ -39,7 +39,7 @@ func TestPicturesOfLessonsAreTrue(t *testing.T) {
 }
 
 func TestPicturesOfRandomRunsAreTrue(t *testing.T) {
-	for seed := range testsize.Scale(2, 8, 100) {
+	for seed := range testsize.Seeds(t, testsize.Scale(2, 8, 100)) {
 		t.Run(fmt.Sprint("seed_", seed), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(uint64(seed), 66))
@@ -57,7 +57,7 @@ func TestPicturesOfRandomRunsAreTrue(t *testing.T) {
 }
 
 func TestPicturesOfRandomRestartsAreTrue(t *testing.T) {
-	for seed := range testsize.Scale(4, 12, 100) {
+	for seed := range testsize.Seeds(t, testsize.Scale(4, 12, 100)) {
 		t.Run(fmt.Sprint("seed_", seed), func(t *testing.T) {
 			t.Parallel()
 			s, lines := newHarness(t, "", 80, 24), randomRestarts(seed)

@@ -295,7 +295,7 @@ func TestWaitsOfRandomSchedulesAreTrue(t *testing.T) {
 		t.Run(policy, func(t *testing.T) {
 			t.Parallel()
 			numBoxes := 0
-			for seed := 0; seed < testsize.Scale(1, 2, 24) && !t.Failed(); seed++ {
+			for seed := range testsize.Seeds(t, testsize.Scale(1, 2, 24)) {
 				r := rand.New(rand.NewPCG(uint64(seed), 90))
 				typed := "CLUSTER SITES A=0 | B=0 C=0; SET mode locking; SET deadlock " + policy
 				typed += oneOf(r, "", "", "; SET latency 1ms 3ms")
@@ -327,7 +327,7 @@ func TestWaitsOfRandomSchedulesAreTrue(t *testing.T) {
 // have ended.
 func TestRandomGraphsAreDrawnTruly(t *testing.T) {
 	s := newHarness(t, "", 120, 40)
-	for seed := range testsize.PickExhaustive(30, 2000) {
+	for seed := range testsize.Seeds(t, testsize.PickExhaustive(30, 2000)) {
 		r := rand.New(rand.NewPCG(uint64(seed), 91))
 		g := &scene.WaitGraph{Omitted: r.IntN(3)}
 		for _, id := range r.Perm(3 + r.IntN(4)) {

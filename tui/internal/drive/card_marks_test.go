@@ -149,7 +149,7 @@ func TestMarksOnCrowdedCards(t *testing.T) {
 		"SET sync 0s", "CLUSTER REPLICAS 3", "SET sync 1ms; SET protocol percolator",
 		"SET timestamps hlc; CLOCK n2 OFFSET 3ms", "CLUSTER NODES 4 REPLICAS 3; SET sync 1ms",
 	}
-	for seed := range testsize.Scale(5, 15, 200) {
+	for seed := range testsize.Seeds(t, testsize.Scale(5, 15, 200)) {
 		t.Run(fmt.Sprint("seed_", seed), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(uint64(seed), 3))

@@ -51,7 +51,7 @@ var (
 
 func TestEveryFrameIsTrue(t *testing.T) {
 	t.Parallel()
-	for seed := range testsize.Scale(10, 30, 400) {
+	for seed := range testsize.Seeds(t, testsize.Scale(10, 30, 400)) {
 		t.Run(fmt.Sprint("seed_", seed), func(t *testing.T) {
 			t.Parallel()
 			run := newFrameRun(t, seed)

@@ -141,7 +141,15 @@ func TestScenesAgreeWithTheEngine(t *testing.T) {
 	unfinished := 0
 	for i, scenario := range readScenarios(t) {
 		variants := strings.Count(alternatives.FindString(strings.Join(scenario, " ")), " / ") + 1
-		for seed := range testsize.Scale(1, variants, 20) {
+		// The first seeds choose the variants, so the exhaustive run has them on every day.
+		var seeds []int
+		for seed := range testsize.Pick(1, variants) {
+			seeds = append(seeds, seed)
+		}
+		for seed := range testsize.Seeds(t, testsize.PickExhaustive(0, 20)) {
+			seeds = append(seeds, variants+seed)
+		}
+		for _, seed := range seeds {
 			unfinished++
 			t.Run(fmt.Sprint(scenario[0], "/", seed), func(t *testing.T) {
 				r := rand.New(rand.NewPCG(uint64(seed), uint64(i)))
@@ -346,7 +354,7 @@ func describeScene(t *testing.T, d *Driver) string {
 // the lines.
 func TestSceneDoesNotDependOnTheRoute(t *testing.T) {
 	scenarios := readScenarios(t)
-	for seed := range testsize.Scale(4, 35, 350) {
+	for seed := range testsize.Seeds(t, testsize.Scale(4, 35, 350)) {
 		scenario := scenarios[seed%len(scenarios)]
 		r := rand.New(rand.NewPCG(uint64(seed), 1))
 		direct, winding := New(newSessions(t), nil), New(newSessions(t), nil)

@@ -24,7 +24,7 @@ import (
 var plainStyles = style.New("plain", style.NoColour)
 
 func forSeeds(t *testing.T, n int, test func(*testing.T, *rand.Rand)) {
-	for seed := 0; seed < testsize.PickExhaustive(n, 20*n) && !t.Failed(); seed++ {
+	for seed := range testsize.Seeds(t, testsize.PickExhaustive(n, 20*n)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			test(t, rand.New(rand.NewPCG(uint64(seed), 0)))
 		})

@@ -93,7 +93,7 @@ func endingScene(c *engine.Cluster) *scene.Scene {
 }
 
 func TestShortenedDiagramsAreTrue(t *testing.T) {
-	for seed := range testsize.Scale(10, 45, 600) {
+	for seed := range testsize.Seeds(t, testsize.Scale(10, 45, 600)) {
 		w := []int{60, 80, 61 + seed%60}[seed/5%3]
 		p := newPainter(endingScene(randomCommit(t, seed)), new(UI), w, 40, plainStyles)
 		model := p.newSequenceDiagram(p.newSequence())
