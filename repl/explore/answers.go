@@ -38,6 +38,8 @@ type resultSets struct {
 	outcomes map[string]outcome // the distinct ones, by their text
 	answers  answerSets
 	errors   map[answer]verdict.StatementError // for the answers that are errors
+	// problems is the union of runner.problems over the states.
+	problems map[string]bool
 	// firstRuns has the first run that was found for each answer.
 	firstRuns map[answer]example
 	// combinations has the first run for each combination, by its key. It is empty without Options.Together.
@@ -49,7 +51,7 @@ type resultSets struct {
 func newResultSets(p *Program) resultSets {
 	return resultSets{
 		outcomes: map[string]outcome{}, answers: newAnswerSets(p), errors: map[answer]verdict.StatementError{},
-		firstRuns: map[answer]example{}, combinations: map[string]example{},
+		firstRuns: map[answer]example{}, combinations: map[string]example{}, problems: map[string]bool{},
 	}
 }
 
@@ -64,6 +66,7 @@ func (r *resultSets) merge(other *resultSets) {
 	addMissing(r.firstRuns, other.firstRuns)
 	addMissing(r.outcomes, other.outcomes)
 	addMissing(r.errors, other.errors)
+	addMissing(r.problems, other.problems)
 	addMissing(r.combinations, other.combinations)
 	if r.numBlocked == 0 {
 		r.firstBlocked = other.firstBlocked

@@ -80,15 +80,15 @@ func (w *scriptWriter) statementFor(run *runner, tr transition) string {
 		return w.eventPrefix + text
 	}
 	t := w.program.threads[tr.thread]
-	st := t.stmts[run.threads[tr.thread].next]
+	st, _, _ := run.nextStatement(int(tr.thread))
 	text := ""
-	for _, before := range st.before {
+	for _, before := range t.stmts[run.threads[tr.thread].next].before {
 		text += before.Canonical() + "\n"
 	}
 	if waitsForInquiries(st.Node) {
-		return text + prefixed(w.operator, st.Statement)
+		return text + prefixed(w.operator, st)
 	}
-	return text + prefixed(t.session, st.Statement)
+	return text + prefixed(t.session, st)
 }
 
 func prefixed(name string, st lang.Statement) string {

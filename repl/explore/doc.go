@@ -24,7 +24,8 @@
 //
 // States are identified by a 128-bit hash of everything that affects their future
 // (engine.Fingerprint). It includes the order of timestamps, each session's transaction and the
-// results that clients have received. It excludes the clock and the values of timestamps.
+// results that clients have received, and the local variables of PLAY (play.go). It excludes the clock and
+// the values of timestamps.
 //
 // # Basic reductions
 //
@@ -97,7 +98,7 @@
 // In plain.go:
 //
 //   - Past results are not part of a state, except which COMMITs committed. A script has no
-//     conditions, and each result is recorded and checked when it is returned.
+//     conditions, and each result is recorded and checked when it is returned. Local variables stay.
 //   - A failed transaction's statements run at once. They reach no node.
 //
 // In engine/internal/transition/history.go and engine/internal/codec/abstraction.go:

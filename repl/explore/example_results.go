@@ -30,7 +30,9 @@ func (s *scriptResults) add(r *session.Result) {
 	index := -1
 	if r.Resumed {
 		for k, text := range s.results[i] {
-			if text == "" && stmts[k].Canonical() == r.Statement {
+			// The statement of a step can depend on the run.
+			mayMatch := stmts[k].Canonical() == r.Statement || stmts[k].played.Kind != 0
+			if text == "" && mayMatch {
 				index = k
 			}
 		}
@@ -38,6 +40,12 @@ func (s *scriptResults) add(r *session.Result) {
 		// The operator runs a thread's RECOVER and HEAL.
 		for len(s.results[i]) < len(stmts) && waitsForInquiries(stmts[len(s.results[i])].Node) {
 			s.results[i] = append(s.results[i], "")
+		}
+		// A ROLLBACK can take the place of the remaining steps of a transaction (see finishStep).
+		if _, isRollback := r.Stmt.(lang.Rollback); isRollback {
+			for end := s.program.threads[i].endOfTxn(len(s.results[i])); len(s.results[i]) < end; {
+				s.results[i] = append(s.results[i], "")
+			}
 		}
 		if len(s.results[i]) < len(stmts) {
 			index = len(s.results[i])

@@ -20,13 +20,13 @@ type Program struct {
 	Name         string
 	setup        []lang.Statement
 	threads      []*thread
-	ignored      []lang.Statement // ignored statements, such as those that order events
-	dropsValues  bool             // see expandPlays
-	kills        bool             // the script itself crashes nodes
-	base         session.Config   // the default cluster configuration
-	names        nodename.Table   // of the nodes, after the setup
-	checks       []lang.Check     // every state is checked at the level of each; see scriptrun.CheckSelector
-	gates        map[string]gate  // for the sessions that model an AFTER
+	ignored      []lang.Statement       // ignored statements, such as those that order events
+	played       map[lang.Pos]play.Step // see expandPlays
+	kills        bool                   // the script itself crashes nodes
+	base         session.Config         // the default cluster configuration
+	names        nodename.Table         // of the nodes, after the setup
+	checks       []lang.Check           // every state is checked at the level of each; see scriptrun.CheckSelector
+	gates        map[string]gate        // for the sessions that model an AFTER
 	hooks        hooks
 	expectations expectations
 	stopOnError  bool             // for tests: a session stops after its first error
@@ -37,6 +37,8 @@ type Program struct {
 type thread struct {
 	session string
 	stmts   []step
+	// computes means that the session has an assignment or a computed write of PLAY.
+	computes bool
 }
 
 // step is a statement, with the USE ... ON statements that directly precede it.
@@ -45,6 +47,10 @@ type step struct {
 	before []lang.Statement
 	footprint
 	role role
+	// played is the step of PLAY that the statement performs. It is zero unless the thread computes values.
+	played play.Step
+	// assignments are the assignment steps that follow the statement.
+	assignments []play.Step
 }
 
 // mainSession is the name of the default session.
@@ -74,9 +80,9 @@ func read(name string, src []byte, names nodename.Table, actions hooks) (*Progra
 		}
 		return nil, errs
 	}
-	stmts, dropsValues := expandPlays(stmts)
+	stmts, played := expandPlays(stmts)
 	resolveNodes(stmts)
-	p := &Program{Name: name, hooks: actions, dropsValues: dropsValues}
+	p := &Program{Name: name, hooks: actions, played: played}
 	kept, err := p.filter(stmts)
 	if err == nil {
 		err = p.split(kept)
@@ -166,7 +172,7 @@ func (p *Program) filter(stmts []lang.Statement) (kept []lang.Statement, err err
 				kept = append(kept, st)
 			}
 		case lang.Say:
-			if p.hooks[node.Text] != nil {
+			if p.hooks[node.Text] != nil || p.played[st.Pos].Kind == play.Assign {
 				kept = append(kept, st)
 			}
 		case lang.Drop:
@@ -223,11 +229,18 @@ func (p *Program) split(stmts []lang.Statement) error {
 			t.stmts = append(t.stmts, step{before: []lang.Statement{st}})
 			continue
 		}
-		if n := len(t.stmts); n > 0 && t.stmts[n-1].Node == nil {
-			t.stmts[n-1].Statement = st
+		played, isPlayed := p.played[st.Pos]
+		t.computes = t.computes || isPlayed
+		if played.Kind == play.Assign {
+			t.addAssignment(played)
 			continue
 		}
-		t.stmts = append(t.stmts, step{Statement: st})
+		if n := len(t.stmts); n > 0 && t.stmts[n-1].Node == nil {
+			t.stmts[n-1].Statement = st
+			t.stmts[n-1].played = played
+			continue
+		}
+		t.stmts = append(t.stmts, step{Statement: st, played: played})
 	}
 	p.threads = slices.DeleteFunc(p.threads, func(t *thread) bool {
 		if n := len(t.stmts); t.stmts[n-1].Node == nil { // a trailing USE

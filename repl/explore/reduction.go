@@ -133,7 +133,7 @@ func (st *step) addClaims(p *engine.PendingInput, client int, txn uint64) uint64
 func (run *runner) isNextIndependent(i int, p *engine.PendingInput) bool {
 	t := &run.threads[i]
 	st := &run.program.threads[i].stmts[t.next]
-	return t.open && st.mayBeIndependent &&
+	return t.open && !t.mustRollBack && st.mayBeIndependent &&
 		run.cluster.Explorer().OpIndependent(run.txnOf(i), st.op, p)
 }
 

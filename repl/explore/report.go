@@ -2,6 +2,8 @@ package explore
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 
 	"conclave/explain/verdict"
 	"conclave/util/text/phrase"
@@ -37,6 +39,7 @@ type Report struct {
 	together        *togetherTable // nil without Options.Together
 	expect          bool
 	answers         answerSets
+	problems        []string // of the writes whose values could not be computed
 	outcomes        map[string]outcome
 	blocked         int
 	blockedWhy      string // the WHY text of one blocked terminal state
@@ -79,6 +82,7 @@ func (s *search) report() *Report {
 	}
 	r.expect, r.answers, r.outcomes = s.expect, s.answers, s.outcomes
 	r.answers.sort()
+	r.problems = slices.Sorted(maps.Keys(s.problems))
 	r.examples = s.listExamples()
 	if s.together {
 		r.together = s.program.newTogetherTable(s.combinations)

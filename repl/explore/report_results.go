@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/util/text/phrase"
 )
 
 // scope returns the words that qualify a list of results, or "" if the list is complete.
@@ -24,9 +25,11 @@ func (r *Report) scope() string {
 func (r *Report) writeTogether(line func(string, ...any)) {
 	switch {
 	case r.together == nil:
-		if r.Wrong == "" && r.numVaryingReads() > 1 {
+		hasValues := len(r.program.played) > 0
+		if r.Wrong == "" && (hasValues || r.numVaryingReads() > 1) {
 			line("To see which results one run can have together, add --together or TOGETHER.")
 		}
+		return
 	case len(r.together.rows) == 0:
 		line("")
 		line("No run has reached its end, so no results are listed together.")
@@ -39,6 +42,9 @@ func (r *Report) writeTogether(line func(string, ...any)) {
 		for _, l := range r.together.lines() {
 			line("%s", l)
 		}
+	}
+	if keys := r.together.unavailableKeys(); keys != nil {
+		line("UNAVAILABLE at the end of each of these runs: %s.", phrase.Cut(phrase.And(keys), 2*reportWidth))
 	}
 }
 

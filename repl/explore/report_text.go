@@ -38,8 +38,8 @@ func (r *Report) textWithoutLimits() string {
 		line("Syncs and Raft messages are not reordered or lost, but a " +
 			"crash may come between them, and any replica may be the first candidate.")
 	}
-	if r.program.dropsValues {
-		line("The values in a schedule are not computed here: such a write stores the name of its transaction.")
+	for _, problem := range r.problems {
+		line("In at least one run, %s.", lang.Escape(problem))
 	}
 	if len(r.program.ignored) > 0 {
 		line("Ignored, because the model checker orders the events: %s.", r.program.ignoredKeywords())

@@ -34,6 +34,8 @@ type runner struct {
 	crashed        []string // the nodes that the search has crashed, sorted
 	invariantError string   // the message of a failed INVARIANT
 	unexpected     *failedExpectation
+	// problems has the notes on the successful writes whose values could not be computed.
+	problems []string
 }
 
 // runOptions is what all runners of a search have in common.
@@ -70,6 +72,10 @@ type threadState struct {
 	failed  bool     // a statement has returned an error
 	results []string // of each statement started so far; "" while it has not completed
 	errors  []indexedError
+	// problem says why the value of the last statement could not be computed, or is "".
+	problem string
+	// mustRollBack means that a ROLLBACK replaces the rest of the transaction (see finishStep).
+	mustRollBack bool
 }
 
 // indexedError is the error of a thread's statement.
@@ -226,11 +232,17 @@ func (run *runner) onCrashPoint(node, name string, effects uint64) {
 // runNext runs the next statement of session i.
 func (run *runner) runNext(i int) {
 	t := &run.threads[i]
-	st := &run.program.threads[i].stmts[t.next]
-	t.next++
+	st, index, problem := run.nextStatement(i)
+	uses := run.program.threads[i].stmts[t.next].before
+	for len(t.results) < index {
+		t.results = append(t.results, cancelled)
+	}
+	t.next = index + 1
 	t.busy = true
+	t.problem = problem
+	t.mustRollBack = false
 	t.results = append(t.results, "")
-	for _, before := range st.before {
+	for _, before := range uses {
 		run.sessions.Execute(before, session.Place{File: run.program.Name})
 	}
 	// Only tests leave a SAY in the program. It stands for a hook that acts on the cluster.
@@ -242,14 +254,13 @@ func (run *runner) runNext(i int) {
 	}
 	if waitsForInquiries(st.Node) {
 		t.busy = false
-		index := len(t.results) - 1
 		t.results[index] = run.submitWithoutWaiting(st.Node)
 		if code := t.results[index]; code != "ok" {
 			t.errors = append(t.errors, indexedError{index, verdict.StatementError{Code: code}})
 		}
 		return
 	}
-	run.sessions.Stream(st.Statement, session.Place{File: run.program.Name}, run.onResult)
+	run.sessions.Stream(st, session.Place{File: run.program.Name}, run.onResult)
 }
 
 // waitsForInquiries reports whether a statement is RECOVER or HEAL. These make the nodes ask for
@@ -306,6 +317,9 @@ func (run *runner) onResult(r *session.Result) {
 		t.errors = append(t.errors, indexedError{index, verdict.NewStatementError(e.Code, e.Message, e.Advice)})
 	}
 	run.checkExpectations(&run.program.threads[k].stmts[index].Statement, r)
+	if thread := run.program.threads[k]; thread.computes && index == t.next-1 {
+		run.finishStep(k, &thread.stmts[index], r)
+	}
 	switch r.Stmt.(type) {
 	case lang.Begin:
 		t.open = t.open || r.Error == nil
@@ -385,6 +399,9 @@ func (run *runner) clientState() engine.ClientState {
 		b = strconv.AppendBool(binary.AppendUvarint(append(b, '|'), uint64(t.next)), t.busy)
 		cs.Txns = append(cs.Txns, run.txnOf(i))
 		b = append(b, run.sessions.Progress(run.program.threads[i].session)...)
+		if run.program.threads[i].computes {
+			b = run.appendVariables(b, i)
+		}
 		rest := run.program.threads[i].stmts[t.next:]
 		for k := range rest {
 			if begin, is := rest[k].Node.(lang.Begin); is && begin.HasAsOf && begin.AsOf.V > 0 {

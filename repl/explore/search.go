@@ -244,6 +244,9 @@ func (s *search) addSuccessor(from int32, succ *successor) {
 	for _, a := range succ.answers {
 		s.addAnswer(a, witness{from, append([]transition{succ.by}, succ.then...)})
 	}
+	for _, problem := range succ.problems {
+		s.problems[problem] = true
+	}
 	for _, g := range succ.laterOutcomes {
 		s.reach(g, witness{from, []transition{succ.by}})
 	}

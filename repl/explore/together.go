@@ -85,6 +85,8 @@ func (t *threadState) appendResults(b []byte, stmts []step) []byte {
 type combination struct {
 	results outcome // by thread and statement; "" for an omitted statement
 	final   finalValues
+	// hiddenKeys has the written keys that the script's own faults have made unavailable.
+	hiddenKeys []string
 }
 
 // key identifies the combination.
@@ -95,6 +97,12 @@ func (c *combination) key() string {
 // combination returns the combination of the current state, which is terminal.
 func (run *runner) combination() *combination {
 	c := &combination{final: finalValuesOf(run.cluster)}
+	// After a crash by the search, another terminal state has the node's keys.
+	if c.final.unavailable != nil && (run.program.contains(killsNode) || run.program.hasOwnFaults()) {
+		c.hiddenKeys = slices.DeleteFunc(writtenKeys(run.cluster.History()), func(key string) bool {
+			return isBookkeeping(key) || c.final.valueOf(key) != errcode.Unavailable
+		})
+	}
 	for i, results := range run.outcome() {
 		stmts := run.program.threads[i].stmts
 		row := make([]string, len(stmts))
@@ -112,6 +120,18 @@ func (run *runner) combination() *combination {
 		c.results = append(c.results, row)
 	}
 	return c
+}
+
+// writtenKeys returns the key of each write in a history.
+func writtenKeys(h *engine.History) (keys []string) {
+	for _, txn := range h.Txns {
+		for _, op := range txn.Ops {
+			if op.Kind == engine.HistoryWrite {
+				keys = append(keys, op.Key)
+			}
+		}
+	}
+	return keys
 }
 
 // addCombination records a combination and where it was first found.

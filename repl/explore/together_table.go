@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/util/text/phrase"
@@ -42,6 +43,9 @@ func (p *Program) newTogetherTable(examples map[string]example) *togetherTable {
 	for _, name := range slices.Sorted(maps.Keys(examples)) {
 		t.rows = append(t.rows, row{example: examples[name]})
 		for key := range examples[name].combination.final.values {
+			keys[key] = true
+		}
+		for _, key := range examples[name].combination.hiddenKeys {
 			keys[key] = true
 		}
 	}
@@ -125,6 +129,16 @@ func (t *togetherTable) lines() []string {
 		lines = append(lines, wrapList(fmt.Sprintf("  %d", i+1), t.describe(r))...)
 	}
 	return lines
+}
+
+// unavailableKeys returns the keys whose final value is UNAVAILABLE in every row. lines omits their columns.
+func (t *togetherTable) unavailableKeys() (keys []string) {
+	for k, c := range t.columns {
+		if c.isFinal && !c.varies && t.rows[0].cells[k] == errcode.Unavailable {
+			keys = append(keys, c.subject)
+		}
+	}
+	return keys
 }
 
 // describe returns the cells of a row that vary, each with its label.

@@ -73,6 +73,11 @@ func TestColumnsOfTogether(t *testing.T) {
 		{"PUT zoe 0\na: PUT zoe 1", Options{Drops: 1}, []string{"a PUT zoe 1", "final zoe"},
 			"OUTCOME_UNKNOWN 0, OUTCOME_UNKNOWN 1, ok 1"},
 		{"PUT zoe 0\na: GET bob\nop: KILL n3\nb: RECOVER n3", Options{}, []string{"final zoe"}, "0, UNAVAILABLE"},
+		// The node is down at the end of every run.
+		{"PUT zoe 0\na: GET bob\nop: KILL n3", Options{}, []string{"final zoe"}, "UNAVAILABLE"},
+		{"CLUSTER SITES A=1 | B=1\nKILL n3\na: PUT A 2", Options{}, []string{"final A", "final B"}, "2 UNAVAILABLE"},
+		{"KILL n3 AT vote.sent\na: MSET bob 1 zoe 1", Options{}, []string{"final zoe"}, "UNAVAILABLE"},
+		{"CLUSTER REPLICAS 3\na: PUT zoe 1; KILL n2 n3", Options{}, []string{"final zoe"}, "UNAVAILABLE"},
 		{"PUT zoe 0\na: BEGIN; PUT zoe 1; PREPARE p", Options{}, []string{"final zoe"}, "in doubt"},
 		{fmt.Sprintf(percolator, "decision.logged"), Options{}, []string{"final A", "final B"}, "2 2"},
 		{fmt.Sprintf(percolator, "votes.in"), Options{}, []string{"final A", "final B"}, "1 1"},
@@ -81,6 +86,13 @@ func TestColumnsOfTogether(t *testing.T) {
 		if r := mustExplore(t, c.script, c.o); project(r, c.labels...) != c.want {
 			t.Errorf("%s\ngot %s, want %s\n%s", c.script, project(r, c.labels...), c.want, r.Text())
 		}
+	}
+}
+
+func TestTextNamesTheKeysThatEveryRunLeavesUnavailable(t *testing.T) {
+	text := mustExplore(t, "CLUSTER SITES A=1 | B=1\na: MSET A 2 B 2\nop: KILL n3", Options{Together: true}).Text()
+	if !strings.Contains(text, "UNAVAILABLE at the end of each of these runs: B.") {
+		t.Error(text)
 	}
 }
 

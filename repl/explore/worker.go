@@ -50,6 +50,8 @@ type successor struct {
 	violation   string
 	next        *expansion // its own expansion, if made by lookahead
 
+	// problems is runner.problems in the state.
+	problems []string
 	// laterOutcomes has what becomes of the transactions for which by has returned OUTCOME_UNKNOWN.
 	laterOutcomes []goal
 }
@@ -300,6 +302,7 @@ func (x *expander) recordSuccessor(by transition) {
 	succ.fingerprint = w.fingerprints.Of(run.cluster, run.clientState(), run.canStillCrash)
 	succ.omitted = int32(w.fingerprints.Omitted())
 	succ.answers = x.answers.missing(run)
+	succ.problems = slices.Clone(run.problems)
 	next := rank{x.rank.depth + 1, x.rank.from}
 	if _, known := x.seen[succ.fingerprint]; !known && x.claims.claim(succ.fingerprint, next) {
 		succ.checked, succ.violation = true, w.checkState()

@@ -32,6 +32,24 @@ func (c *client) variables() play.Variables {
 	return c.locals.vars
 }
 
+// Variables returns the local variables of a session's open transaction. The caller may change them.
+func (t Tooling) Variables(session string) play.Variables {
+	if c := t.sessions.clients.find(session); c != nil {
+		return c.variables()
+	}
+	return play.Variables{}
+}
+
+// TrackVariables updates the local variables with a result of Drain, which does not do that itself.
+func (t Tooling) TrackVariables(r *Result) { t.sessions.clients.find(r.Session).trackVariables(r) }
+
+// ComputeWrite returns the PUT that performs a write step now. problem says why its value cannot be computed.
+func (t Tooling) ComputeWrite(write play.Step) (put lang.Stmt, problem string) {
+	e := play.Entry{Step: write}
+	put, _ = computeStep(t.sessions.clients.find(write.Session()), &e)
+	return put, e.Problem
+}
+
 // trackVariables records what a statement has read or written, whether PLAY has run it or the user.
 func (c *client) trackVariables(r *Result) {
 	if c.Txn == nil || r.Status != OK {
