@@ -185,7 +185,8 @@ func TestValuesAreTheSameWithoutReduction(t *testing.T) {
 		}
 	}
 	check("CLUSTER SITES x=10\nSET isolation read committed\n"+incrementAndDouble, Options{})
-	check("CLUSTER NODES 1\nPUT x 1; SET isolation read committed\nPLAY r1(x) r1(z) w1(y=x) c1\nb: PUT x 2; GET y", Options{})
+	check("CLUSTER NODES 1\nMSET x 1 z 1; SET isolation read committed\n"+
+		"PLAY r1(x) r1(z) r1(q) w1(y=x*10+z) c1\nb: PUT x 2; PUT z 2", Options{})
 	check("CLUSTER SITES x=10 | y=1\nPLAY r1(x) r1(y) w1(y=x+y) c1", Options{Crashes: 1})
 	check("CLUSTER SITES x=10 | y=1\nPLAY r1(x) r1(y) w1(y=x+y) c1", Options{Drops: 1})
 	if numCompared < 4 {
