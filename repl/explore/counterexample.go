@@ -128,7 +128,7 @@ func (s *search) finalChecks(run *runner) []string {
 			return nil // see setupLines
 		}
 		return []string{failed.line()}
-	case len(run.cluster.Tooling().Search(engine.CheckOwn).Anomalies) > 0:
+	case run.invariantError != "", len(run.cluster.Tooling().Search(engine.CheckOwn).Anomalies) > 0:
 		return []string{"CHECK"}
 	case failedCheck >= 0:
 		return []string{lang.Canonical(s.program.checks[failedCheck])}
