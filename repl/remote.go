@@ -19,7 +19,6 @@ import (
 	"conclave/repl/session/remote"
 	"conclave/sql/schema"
 	"conclave/util/osfile/paths"
-	"conclave/util/text/linear"
 	"conclave/util/text/phrase"
 	"conclave/util/text/version"
 )
@@ -81,9 +80,6 @@ func (r *remoteRunner) greet() (notes []string) {
 			notes = append(notes, reply.Note)
 		}
 	})
-	if !r.isLost && r.text.IsLinear && !r.status.IsLinear {
-		notes = append(notes, "the server is an older conclave, which draws its pictures despite "+linear.Variable)
-	}
 	return notes
 }
 

@@ -167,8 +167,6 @@ func explainRefusal(e *pgconn.PgError, address string, config *loginConfig) erro
 	case e.Code == sqlerr.InvalidPassword:
 		return fmt.Errorf("%s has refused the password of the user %s, %s", address, config.User,
 			config.passwordSource.describe(config.User))
-	case e.Code == sqlerr.UndefinedObject: // the parameter of package remote
-		return fmt.Errorf("%s is an older conclave, which has no terminals: restart it with this version", address)
 	}
 	return fmt.Errorf("%s has refused the connection: %s", address, e.Message)
 }

@@ -74,7 +74,7 @@ func TestOtherServers(t *testing.T) {
 		answer []pgproto3.BackendMessage
 		want   string
 	}{
-		{[]pgproto3.BackendMessage{unknown("")}, "is an older conclave"},
+		{[]pgproto3.BackendMessage{unknown("")}, "has refused the connection"},
 		{[]pgproto3.BackendMessage{unknown("guc.c")}, "is PostgreSQL"},
 		{[]pgproto3.BackendMessage{&pgproto3.AuthenticationCleartextPassword{}}, "without SCRAM"},
 		{[]pgproto3.BackendMessage{&pgproto3.AuthenticationMD5Password{}}, "without SCRAM"},

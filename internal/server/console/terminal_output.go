@@ -160,7 +160,6 @@ func (t *terminal) flush() {
 func (t *terminal) status() remote.Status {
 	status := remote.Status{
 		Standing: t.standing(), Fix: kvtext.EscapeUnsafe(t.output.fix), HasQuit: t.hasQuit, WasCancelled: t.wasCancelled,
-		IsLinear: t.output.display.IsLinear,
 	}
 	if t.lost != nil {
 		status.Txn = t.lost.name

@@ -1,7 +1,6 @@
 package pgwire
 
 import (
-	"cmp"
 	"encoding/json"
 
 	"github.com/jackc/pgx/v5/pgproto3"
@@ -20,7 +19,7 @@ func (c *connection) startTerminal(parameters map[string]string) *sqlerr.Error {
 			Advise("Use the same version for both.")
 	}
 	c.isTerminal = true
-	c.db.BecomeTerminal(cmp.Or(parameters[remote.NameParameter], c.db.Application), c.sendReply)
+	c.db.BecomeTerminal(parameters[remote.NameParameter], c.sendReply)
 	c.send(&pgproto3.ParameterStatus{Name: remote.Parameter, Value: remote.Version})
 	return nil
 }

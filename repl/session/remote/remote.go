@@ -22,15 +22,13 @@ import (
 )
 
 const (
-	// Parameter has Version as its value. Its name has no dot, because PostgreSQL and older versions of
-	// conclave accept any dotted setting.
+	// Parameter has Version as its value. Its name has no dot, because PostgreSQL accepts any dotted setting.
 	Parameter = "conclave_terminal"
 	// Version changes only if an earlier release would misunderstand a message. An optional field or a dotted
 	// parameter does not change it.
 	Version = "1"
 
-	// NameParameter has the name that the terminal asks for. Unlike application_name, which an older
-	// server uses instead, it is not limited to ASCII.
+	// NameParameter has the name that the terminal asks for. Unlike application_name, it is not limited to ASCII.
 	NameParameter = "conclave.terminal_name"
 	// AddressParameter has the server's host and port as the terminal has dialled them.
 	AddressParameter = "conclave.server_address"
@@ -124,8 +122,6 @@ type Status struct {
 	WasCancelled bool
 	// HasPasteStopped means that the server will run no more of the current paste.
 	HasPasteStopped bool
-	// IsLinear confirms Display.IsLinear, which an older server ignores.
-	IsLinear bool `json:",omitempty"`
 	// Names has the names of the nodes, with which the terminal parses a paste.
 	Names nodename.Table `json:",omitempty"`
 }
