@@ -108,7 +108,7 @@ func (u *update) next(r *Executor) bool {
 				continue
 			}
 			*c = rowChange{table: t, before: r.save(row), isBlind: u.isBlind}
-			// See guardMode. A script locks the guard again, since a saved run counts its steps.
+			// See guardMode. A script locks the guard again: without that message, now() in a saved run would differ.
 			c.holdsGuard = u.isBlind && u.Kind == parse.Delete && r.isOnServer()
 			if u.Kind == parse.Update {
 				c.after = r.save(row)
