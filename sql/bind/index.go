@@ -3,7 +3,6 @@ package bind
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"conclave/sql/builtin"
 	"conclave/sql/parse"
@@ -17,6 +16,8 @@ import (
 type IndexRule struct {
 	Values []*Expr
 	Where  *Expr // nil for all rows
+	// ChangedIn is the version of the expressions before which the index had other keys, or 0.
+	ChangedIn int
 }
 
 func rowScope(t *schema.Table, clause string) *scope {
@@ -32,6 +33,9 @@ func (b *binder) indexRule(t *schema.Table, i *schema.Index) (rule IndexRule) {
 		}
 	}
 	rule.Where = b.condition(i.Where.Expr, s, "WHERE")
+	for _, e := range append(rule.Values, rule.Where) {
+		rule.ChangedIn = max(rule.ChangedIn, changedIn(e))
+	}
 	return rule
 }
 
@@ -58,27 +62,21 @@ func (rule IndexRule) Check(i *schema.Index, env *builtin.Env) (err *sqlerr.Erro
 	return nil
 }
 
-// HasChanged reports whether the index has an expression whose value was another before schema.Table had the mark
-// HasExpressionsV2. A later correction of an immutable function needs a further mark.
-func (rule IndexRule) HasChanged() bool {
-	return rule.Where.has(hasChanged) ||
-		slices.ContainsFunc(rule.Values, func(e *Expr) bool { return e.has(hasChanged) })
-}
-
-func hasChanged(e *Expr) bool {
-	if e.Op != Call {
-		return e.Op == Cast && hasLength(e.Type) // in conclave's dialect, it did not cut its string
+// changedIn returns the latest version of schema.Table.ExpressionsVersion that has changed the value of e, or 0.
+// e may be nil.
+func changedIn(e *Expr) (version int) {
+	switch {
+	case e == nil:
+		return 0
+	case e.Op == Call:
+		version = e.Func.ChangedIn
+	case e.Op == Cast && hasLength(e.Type): // in conclave's dialect, it did not cut its string
+		version = schema.ExpressionsV2
 	}
-	switch name := e.Source.Name; name {
-	case "to_char": // it rounded a float in decimal
-		return e.Args[0].Type.Kind.IsFloat()
-	case "substring":
-		return e.Args[1].Type.Kind.IsString()
-	case "~", "~*", "!~", "!~*":
-		return true
-	default: // the classes of regular expressions knew only ASCII, and groups could differ
-		return strings.HasPrefix(name, "regexp_")
+	for _, arg := range e.Args {
+		version = max(version, changedIn(arg))
 	}
+	return version
 }
 
 // hasLength reports whether t is CHAR(n) or VARCHAR(n), or an array of those.
@@ -118,9 +116,7 @@ func isMutable(e *Expr) bool {
 // the label of an enum can change.
 func usesOutputFormat(e *Expr) bool {
 	if e.Op == Call {
-		name := strings.Replace(e.Source.Name, "jsonb", "json", 1)
-		return slices.Contains(strings.Fields(`concat concat_ws format to_char to_date to_json row_to_json
-			json_build_array json_build_object array_to_string convert_to convert_from`), name)
+		return e.Func.UsesOutputFormat
 	} else if e.Op != Cast {
 		return false
 	}

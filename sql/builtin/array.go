@@ -33,7 +33,7 @@ func (r registry) defineArrays() {
 	})
 	r.def("array_to_string", "array text > text", func(c *Context, a []value) (value, *sqlerr.Error) {
 		return join(c, a[0].Elements(), a[1].S)
-	}).lacks("array text text")
+	}, usesOutputFormat).lacks("array text text")
 	// The parser turns the subscript a[i] into a call of "[]". Indexes start at 1.
 	r.def("[]", "array int8 > any", func(_ *Context, a []value) (value, *sqlerr.Error) {
 		if list := a[0].Elements(); a[1].N >= 1 && a[1].N <= int64(len(list)) {

@@ -101,6 +101,10 @@ type Func struct {
 	// TakesInt4 says that the bigint parameters are of the type integer in the postgres dialect. They are wider
 	// for the sake of conclave's dialect, in which INT has 64 bits.
 	TakesInt4 bool
+	// UsesOutputFormat says that, in PostgreSQL, a setting or the label of an enum can change the result.
+	UsesOutputFormat bool
+	// ChangedIn is the latest version of schema.Table.ExpressionsVersion that has changed the result, or 0.
+	ChangedIn int
 
 	// lacked has the overloads of the same name that only PostgreSQL has.
 	lacked []*Func
@@ -108,6 +112,15 @@ type Func struct {
 
 // Arg returns the type of the ith argument.
 func (f *Func) Arg(i int) types.Type { return f.Args[min(i, len(f.Args)-1)] }
+
+// trait sets a property of all the overloads of one call of def.
+type trait func(*Func)
+
+func usesOutputFormat(f *Func) { f.UsesOutputFormat = true }
+func changedInV2(f *Func)      { f.ChangedIn = schema.ExpressionsV2 }
+
+// usesUnicode marks a function whose result changes with the tables of package unicode.
+func usesUnicode(f *Func) { f.ChangedIn = schema.ExpressionsV3 }
 
 // registry holds the overloads of each name.
 type registry map[string][]*Func
@@ -117,10 +130,13 @@ type registry map[string][]*Func
 // optional; "any" accepts every type, and "array" every array; _int8 is bigint[]; "..." repeats the
 // last one. Write "int" for an argument that is an integer in PostgreSQL; see Func.TakesInt4. def returns
 // the overload with all the arguments.
-func (r registry) def(names, signature string, call body) (f *Func) {
+func (r registry) def(names, signature string, call body, traits ...trait) (f *Func) {
 	args, result, _ := strings.Cut(signature, "> ")
 	f = &Func{Result: typeNamed(result), Call: call}
 	add := func() {
+		for _, set := range traits {
+			set(f)
+		}
 		for name := range strings.FieldsSeq(names) {
 			r[name] = append(r[name], f)
 		}

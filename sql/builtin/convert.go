@@ -15,7 +15,7 @@ import (
 func (r registry) defineConversions() {
 	r.def("convert_to", "text name > bytea", func(_ *Context, a []value) (value, *sqlerr.Error) {
 		return value{Type: types.Bytea, S: a[0].S}, requireUTF8(a[1].S)
-	})
+	}, usesOutputFormat)
 	r.def("convert_from", "bytea name > text", func(_ *Context, a []value) (value, *sqlerr.Error) {
 		if err := requireUTF8(a[1].S); err != nil {
 			return value{}, err
@@ -24,11 +24,11 @@ func (r registry) defineConversions() {
 			return value{}, sqlerr.New("22021", `invalid byte sequence for encoding "UTF8"`)
 		}
 		return text(a[0].S)
-	})
+	}, usesOutputFormat)
 	r.def("char", "text > text", internalChar).Result = types.Of(types.Text).Aliased(types.InternalChar)
 	r.def("row_to_json", "json > json", func(_ *Context, a []value) (value, *sqlerr.Error) {
 		return a[0], nil // the binder has applied RowToJSON
-	})
+	}, usesOutputFormat)
 	r.def(RowToJSON, "[any] ... > json", func(c *Context, a []value) (value, *sqlerr.Error) {
 		var members []string
 		for i := 0; i < len(a); i += 2 {
@@ -72,7 +72,7 @@ func Quantified(f *Func, all bool) *Func {
 	}
 	return &Func{
 		Args: []types.Type{f.Args[0], types.ArrayOf(types.Text)}, Result: f.Result, CalledOnNull: true,
-		Call: call,
+		ChangedIn: f.ChangedIn, Call: call,
 	}
 }
 

@@ -15,17 +15,17 @@ import (
 
 func (r registry) defineFormats() {
 	for _, t := range []string{"timestamptz", "timestamp", "time"} {
-		r.def("to_char", t+" text > text", toChar).lacks("interval text")
+		r.def("to_char", t+" text > text", toChar, usesOutputFormat).lacks("interval text")
 	}
-	r.def("to_char", "numeric text > text", numberToChar)
-	r.def("to_char", "float8 text > text", numberToChar)
-	r.def("to_char", "int8 text > text", numberToChar)
+	r.def("to_char", "numeric text > text", numberToChar, usesOutputFormat)
+	r.def("to_char", "float8 text > text", numberToChar, usesOutputFormat, changedInV2)
+	r.def("to_char", "int8 text > text", numberToChar, usesOutputFormat)
 	for name, kind := range map[string]types.Kind{
 		"to_date": types.Date, "to_timestamp": types.TimestampTZ,
 	} {
 		r.def(name, "text text > "+kind.ShortName(), func(c *Context, a []value) (value, *sqlerr.Error) {
 			return readDate(a[0].S, a[1].S, kind, c.Zone)
-		})
+		}, usesOutputFormat)
 	}
 }
 

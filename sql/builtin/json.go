@@ -38,7 +38,7 @@ func (r registry) defineJSON() {
 		})
 		r.def("to_"+name, "any > "+name, func(c *Context, a []value) (value, *sqlerr.Error) {
 			return types.Parse(toJSON(c, a[0]), types.Of(k), nil)
-		})
+		}, usesOutputFormat)
 		r.def(name+"_extract_path_text", name+" text ... > text",
 			func(_ *Context, a []value) (value, *sqlerr.Error) {
 				return jsonText(jsonPath(a[0], types.OfArray(types.Text, a[1:]))), nil
@@ -46,11 +46,11 @@ func (r registry) defineJSON() {
 		r.def(name+"_build_array", "[any] ... > "+name,
 			func(c *Context, a []value) (value, *sqlerr.Error) {
 				return jsonArray(c, a, k)
-			}).CalledOnNull = true
+			}, usesOutputFormat).CalledOnNull = true
 		r.def(name+"_build_object", "[any] ... > "+name,
 			func(c *Context, a []value) (value, *sqlerr.Error) {
 				return jsonObject(c, a, k)
-			}).CalledOnNull = true
+			}, usesOutputFormat).CalledOnNull = true
 	}
 }
 

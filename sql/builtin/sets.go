@@ -66,7 +66,7 @@ func (r registry) defineSets() {
 				}
 			}
 			return textArray(append(parts, s[at:])), err
-		})
+		}, usesUnicode)
 }
 
 func textArray(parts []string) value {

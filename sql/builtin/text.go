@@ -37,14 +37,14 @@ func checkLength(v value) (value, *sqlerr.Error) {
 }
 
 func (r registry) defineText() {
-	for name, f := range map[string]func(string) string{
-		"lower": strings.ToLower, "upper": strings.ToUpper, "initcap": initcap, "reverse": reverse,
-		"quote_ident": QuoteIdent,
-	} {
-		r.def(name, "text > text", func(_ *Context, a []value) (value, *sqlerr.Error) {
-			return text(f(a[0].S))
-		})
+	mapText := func(f func(string) string) body {
+		return func(_ *Context, a []value) (value, *sqlerr.Error) { return text(f(a[0].S)) }
 	}
+	r.def("lower", "text > text", mapText(strings.ToLower), usesUnicode)
+	r.def("upper", "text > text", mapText(strings.ToUpper), usesUnicode)
+	r.def("initcap", "text > text", mapText(initcap), usesUnicode)
+	r.def("reverse", "text > text", mapText(reverse))
+	r.def("quote_ident", "text > text", mapText(QuoteIdent))
 	r.def("quote_literal", "text > text", func(_ *Context, a []value) (value, *sqlerr.Error) {
 		return text(quoteLiteral(a[0].S))
 	}).lacks("any")
@@ -94,14 +94,14 @@ func (r registry) defineText() {
 	})
 	r.def("concat", "any ... > text", func(c *Context, a []value) (value, *sqlerr.Error) {
 		return join(c, a, "")
-	}).CalledOnNull = true
+	}, usesOutputFormat).CalledOnNull = true
 	r.def("concat_ws", "text any ... > text", func(c *Context, a []value) (value, *sqlerr.Error) {
 		if a[0].IsNull() {
 			return a[0], nil
 		}
 		return join(c, a[1:], a[0].S)
-	}).CalledOnNull = true
-	r.def("format", "text [any] ... > text", format).CalledOnNull = true
+	}, usesOutputFormat).CalledOnNull = true
+	r.def("format", "text [any] ... > text", format, usesOutputFormat).CalledOnNull = true
 	r.defineSubstrings()
 }
 
@@ -176,7 +176,7 @@ func (r registry) definePatterns() {
 			r.def(not+"~~*", signature, func(c *Context, a []value) (value, *sqlerr.Error) {
 				matches, err := c.like(strings.ToLower(a[0].S), strings.ToLower(a[1].S))
 				return types.OfBool(matches == (not == "")), err
-			})
+			}, usesUnicode)
 		}
 	}
 	r.def("like_escape", "text text > text", likeEscape).lacks("bytea bytea")
@@ -198,21 +198,22 @@ func (r registry) defineRegexps() {
 			matches, err := c.findAll(re, a[0].S, 1)
 			return types.OfBool((matches != nil) != (op[0] == '!')), err
 		}
-		r.def(op, "text text > bool", match)
-		r.def(op, "bpchar text > bool", match)
+		r.def(op, "text text > bool", match, usesUnicode)
+		r.def(op, "bpchar text > bool", match, usesUnicode)
 	}
-	r.def("regexp_replace", "text text text [text] > text", regexpReplace).lacks("text text text int4 [int4] [text]")
+	r.def("regexp_replace", "text text text [text] > text", regexpReplace, usesUnicode).
+		lacks("text text text int4 [int4] [text]")
 	r.def("substring", "text text > text", func(c *Context, a []value) (value, *sqlerr.Error) {
 		groups, err := regexpMatch(c, a)
 		return append(groups, value{})[0], err
-	}).lacks("text text text")
+	}, usesUnicode).lacks("text text text")
 	r.def("regexp_match", "text text [text] > _text", func(c *Context, a []value) (value, *sqlerr.Error) {
 		groups, err := regexpMatch(c, a)
 		if groups == nil {
 			return value{}, err
 		}
 		return types.OfArray(types.Text, groups), nil
-	})
+	}, usesUnicode)
 }
 
 // regexpMatch returns the groups of the first match of a[1] in a[0], or the whole match if the

@@ -11,6 +11,9 @@ import (
 
 // recordWrites reports the row writes of an INSERT, UPDATE, DELETE or COPY.
 func (r *Executor) recordWrites() {
+	for _, k := range r.rebuilds {
+		k.record(r)
+	}
 	for _, t := range r.tables {
 		since := r.since
 		if t.Name == r.target {

@@ -212,7 +212,7 @@ func (d *definer) seal() {
 			d.resolveRules(e)
 			t.Seal(e.text)
 			d.useCanonicalKeys(e)
-			d.markExpressionsV2(e)
+			d.setExpressionsVersion(e)
 			d.resetSequences(e)
 			d.lockImpliedModes(e)
 			_, err := bind.RulesOf(t, d.Env.Postgres)

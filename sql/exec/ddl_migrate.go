@@ -333,6 +333,7 @@ func importFile(r *Executor) {
 func startImport(r *Executor) {
 	r.ddl = nil
 	name := r.names().locate(parse.Name{Is: r.Name})
+	r.rebuildStaleKeys(name)
 	r.lockTable(name, engine.Shared)
 	t := r.table(name)
 	if t == nil && !r.halted {

@@ -128,6 +128,7 @@ func (r *Executor) forgetSchemas() {
 
 // lockForWriting locks a table whose rows the statement writes. It returns false if the run is halted.
 func (r *Executor) lockForWriting(name string) bool {
+	r.rebuildStaleKeys(name)
 	if r.lockAmongClients(name, tablelock.RowExclusive) && !r.deferTableLock(name) {
 		r.lockTable(name, engine.Shared)
 	}

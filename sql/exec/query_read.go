@@ -159,6 +159,7 @@ func (r *Executor) decode(t *schema.Table, pairs []engine.Pair, row types.Row, s
 	if !ok {
 		r.failInvalidRow(t, pairs[n].Key)
 	}
+	r.noteEscapes(&pairs[0])
 	return n
 }
 

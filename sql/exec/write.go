@@ -11,6 +11,7 @@ import (
 	"conclave/engine/tooling"
 	"conclave/sql/bind"
 	"conclave/sql/catalog"
+	"conclave/sql/internal/lazymap"
 	"conclave/sql/schema"
 	"conclave/sql/sqlerr"
 	"conclave/sql/types"
@@ -36,8 +37,10 @@ type writeState struct {
 	isRereading  bool   // a duplicate key is being read again under a lock
 	taken        *write // the write whose key is a duplicate
 
-	// keyRepairs has the progress of repairKeys, by the prefix of the uniqueness keys.
-	keyRepairs map[string]*keyRepair
+	// rebuilds has the rebuilds of stale keys that the statement has begun. Only the last can be in progress.
+	rebuilds []*keyRebuild
+	// escapedValues has the values that noteEscapes has kept, by key.
+	escapedValues map[string]string
 	// mayMissRowsOf has the tables that noteDirectLocks has noted.
 	mayMissRowsOf []string
 	// checkedKeys has the foreign keys whose parents the statement has looked for.
@@ -164,7 +167,7 @@ func (r *Executor) addWrites(c rowChange, columns []int) {
 		}
 		w.new = t.EncodeValue(c.after)
 		if r.hasStatementSnapshots() && !w.unchecked {
-			w.old = t.EncodeValue(c.before)
+			w.old = cmp.Or(r.escapedValues[w.key], t.EncodeValue(c.before))
 		}
 		r.addWrite(w)
 	}
@@ -174,6 +177,15 @@ func (r *Executor) addWrites(c rowChange, columns []int) {
 			r.addIndexKeys(i, c.before, write{existed: true, rowChange: c})
 			r.addIndexKeys(i, c.after, write{exists: true, rowChange: c})
 		}
+	}
+}
+
+// noteEscapes keeps the stored value of a row for its CPUT, if EncodeValue may spell that differently. A release with
+// an older Unicode has escaped the characters that it did not know.
+func (r *Executor) noteEscapes(row *engine.Pair) {
+	mayNeedCPut := r.hasStatementSnapshots() && !r.Txn.Options.Pessimistic && !r.Reads()
+	if mayNeedCPut && (r.escapedValues[row.Key] != "" || strings.Contains(row.Value, `\`)) {
+		lazymap.Set(&r.escapedValues, row.Key, row.Value)
 	}
 }
 
@@ -355,9 +367,6 @@ func (w *write) isColumnOfNewRow() bool {
 // validate checks the size limits, and queues reads of the new keys that must be unused.
 func (r *Executor) validate() {
 	if r.failIfOutdated() {
-		return
-	}
-	if r.repairWrittenIndexes(); r.halted {
 		return
 	}
 	r.mergeWrites()

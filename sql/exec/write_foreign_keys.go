@@ -314,6 +314,7 @@ func (task *referenceTask) lockChildTable(r *Executor) {
 		r.lockAmongClients(task.child.Name, tablelock.RowShare)
 		r.lockShared(task.child.Name)
 	default:
+		r.rebuildStaleKeys(task.child.Name)
 		r.lockAmongClients(task.child.Name, tablelock.RowExclusive)
 		r.lockTable(task.child.Name, engine.Shared)
 	}

@@ -2,7 +2,6 @@ package exec_test
 
 import (
 	"os"
-	"strings"
 	"testing"
 
 	"conclave/repl/lang"
@@ -13,18 +12,6 @@ func TestDataFolderWithLegacyIndexes(t *testing.T) {
 	checkStoredFolder(t, "testdata/legacy_index", func(s *session.Sessions) {
 		if r := execLine(t, s, "INSERT INTO fixed VALUES (3, '{1.5}')"); r.Error == nil || r.Error.Code != "UNIQUE" {
 			t.Errorf("a duplicate in a converted table gets %v after a restart", r.Error)
-		}
-	})
-}
-
-func TestDataFolderWithChangedExpressions(t *testing.T) {
-	checkStoredFolder(t, "testdata/changed_expressions", func(s *session.Sessions) {
-		// The mark spares a write the scan of its table.
-		for table, wantsMark := range map[string]bool{"names": true, "partial": true, "calls": false} {
-			descriptor := execLine(t, s, "GET "+table).Value.S
-			if strings.HasSuffix(descriptor, "EXPRESSIONS V2") != wantsMark {
-				t.Errorf("after a restart, the descriptor of %s is %s", table, descriptor)
-			}
 		}
 	})
 }

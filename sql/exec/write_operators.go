@@ -255,11 +255,8 @@ func (in *insert) resolveConflict(r *Executor, c rowChange) {
 	in.writeRow(r, c, nil)
 }
 
-// asStored is legacyScan.asStored for an arbiter, whose keys it first repairs if they may be old.
+// asStored is legacyScan.asStored for an arbiter.
 func (in *insert) asStored(r *Executor, i *schema.Index, row types.Row) types.Row {
-	if r.mayHaveOldKeys(in.Table, i) {
-		r.repairKeys(in.Table, i)
-	}
 	if r.halted || !isLegacyIndex(r, in.Table, i) {
 		return row
 	}

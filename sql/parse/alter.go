@@ -92,8 +92,8 @@ func (p *parser) alter(st *Statement) {
 			a.Kind, a.Name = ActionReferencedBy, p.name(ATable)
 		case p.isStored && p.acceptPhrase("CANONICAL", "KEYS"):
 			a.Kind = ActionCanonicalKeys
-		case p.isStored && p.acceptPhrase("EXPRESSIONS", "V2"):
-			a.Kind = ActionExpressionsV2
+		case p.isStored && p.accept("EXPRESSIONS"):
+			a.Kind, a.Name = ActionExpressions, p.name("a version")
 		case p.peekAny("SET", "RESET", "ENABLE", "DISABLE", "VALIDATE", "FORCE", "NO", "NOT", "OF",
 			"CLUSTER", "REPLICA", "INHERIT", "ATTACH", "DETACH"):
 			p.rejectUnsupported("ALTER TABLE ... " + strings.ToUpper(p.tok.text))

@@ -270,8 +270,8 @@ const (
 	ActionReferencedBy = "REFERENCED BY"
 	// ActionCanonicalKeys occurs only in a stored schema. It says how arrays are encoded in keys.
 	ActionCanonicalKeys = "CANONICAL KEYS"
-	// ActionExpressionsV2 occurs only in a stored schema. It says how the keys of computed indexes were computed.
-	ActionExpressionsV2 = "EXPRESSIONS V2"
+	// ActionExpressions occurs only in a stored schema. Its name, such as v2, is the version of the computed keys.
+	ActionExpressions = "EXPRESSIONS"
 )
 
 // Action is one action of ALTER TABLE.

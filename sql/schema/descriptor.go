@@ -3,6 +3,7 @@ package schema
 import (
 	"cmp"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"conclave/sql/parse"
@@ -61,8 +62,8 @@ func (t *Table) Seal(text string) {
 	if t.HasCanonicalKeys {
 		t.descriptor += "; ALTER TABLE " + name + " " + parse.ActionCanonicalKeys
 	}
-	if t.HasExpressionsV2 {
-		t.descriptor += "; ALTER TABLE " + name + " " + parse.ActionExpressionsV2
+	if t.ExpressionsVersion != 0 {
+		t.descriptor += fmt.Sprintf("; ALTER TABLE %s %s V%d", name, parse.ActionExpressions, t.ExpressionsVersion)
 	}
 	for _, child := range t.Children {
 		t.descriptor += "; ALTER TABLE " + name + " REFERENCED BY " + parse.QuoteName(child)
@@ -197,12 +198,12 @@ func Described(key, value string) (t *Table) {
 			t.SkipsForeignKeys = true
 		case st.Actions[0].Kind == parse.ActionCanonicalKeys:
 			t.HasCanonicalKeys = true
-		case st.Actions[0].Kind == parse.ActionExpressionsV2:
-			t.HasExpressionsV2 = true
+		case st.Actions[0].Kind == parse.ActionExpressions:
+			t.ExpressionsVersion, _ = strconv.Atoi(strings.TrimPrefix(st.Actions[0].Name.Is, "v"))
 		default:
 			t.Children = append(t.Children, st.Actions[0].Name.Is)
 		}
-		if rest = rest[n+1:]; err != nil {
+		if rest = rest[n+1:]; err != nil || t.ExpressionsVersion > latestExpressions {
 			return nil
 		}
 	}

@@ -13,6 +13,16 @@ import (
 // An index with an expression has no entries. If it is unique, either kind has a uniqueness key for
 // each row that satisfies its predicate.
 
+// The versions of Table.ExpressionsVersion. A change of the result of an immutable expression needs a new one.
+const (
+	// ExpressionsV2 has corrected regular expressions, to_char of a float, and casts to VARCHAR(n) and CHAR(n).
+	ExpressionsV2 = 2
+	// ExpressionsV3 has the letters and cases of Unicode 17.
+	ExpressionsV3 = 3
+
+	latestExpressions = ExpressionsV3
+)
+
 // Element is a column or an expression of an index, as it was written.
 type Element struct {
 	Check            // its text and its tree

@@ -108,9 +108,9 @@ type Table struct {
 	// HasCanonicalKeys says that the keys have the canonical text of an array, and not the text of the row.
 	// It is set once the table gets an index for which the two can differ.
 	HasCanonicalKeys bool
-	// HasExpressionsV2 says that the uniqueness keys have today's values of the expressions that earlier releases
-	// computed differently. Only a table with such an index has the mark.
-	HasExpressionsV2 bool
+	// ExpressionsVersion is the version of the expressions that have computed the uniqueness keys; see index.go.
+	// It is 0 until the table needs one.
+	ExpressionsVersion int
 
 	// lifetime says what else drops a sequence that is an object, apart from DROP SEQUENCE and its owner.
 	lifetime parse.Lifetime

@@ -119,7 +119,7 @@ func (s *script) createTables(tables []*schema.Table, keys map[string]string,
 		bare.ForeignKeys, bare.Children = nil, nil
 		// The marks are not statements, and CREATE sets them again.
 		bare.HasCanonicalKeys = false
-		bare.HasExpressionsV2 = false
+		bare.ExpressionsVersion = 0
 		fills = append(fills, inserts(t, state[t.Name].Rows)...)
 		for i, c := range t.Columns {
 			if c.Sequence == nil || c.Hidden {
