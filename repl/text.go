@@ -3,6 +3,7 @@ package repl
 import (
 	"strings"
 
+	"conclave/engine/errcode"
 	"conclave/engine/protocol/timestamp"
 	"conclave/engine/view"
 	"conclave/repl/diagnosis"
@@ -191,6 +192,12 @@ func (t *Text) appendDetail(dst []byte, detail string) []byte {
 	return dst
 }
 
+// Paragraphs returns the text of a WHY as the prompt prints it on a screen of the given width.
+func Paragraphs(text string, width int) string {
+	t := Text{Width: func() int { return width }}
+	return string(t.appendParagraphs(nil, text))
+}
+
 // appendParagraphs appends each line of text, wrapped to the screen.
 func (t *Text) appendParagraphs(dst []byte, text string) []byte {
 	for paragraph := range strings.SplitSeq(text, "\n") {
@@ -216,6 +223,10 @@ func (t *Text) appendError(dst []byte, r *session.Result) []byte {
 	}
 	if len(r.Anomalies) > 0 {
 		return t.appendAnomalies(dst, r)
+	}
+	// The report begins with the violation, so the error follows it, and does not repeat the message.
+	if _, isExplore := r.Stmt.(lang.Explore); isExplore && e.Code == errcode.Anomaly {
+		return t.appendLine(t.appendBlock(dst, r.Text), label{red, e.Code}, "there is a counterexample", t.notesFor(r))
 	}
 	advice := e.Advice
 	// A mere RECOVER is short, and continues the sentence on the node that is down.

@@ -3,39 +3,11 @@ package explore
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"conclave/engine"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
-
-// script converts a path to a runnable script. Each transition becomes a statement, followed by the
-// zero-delay events that it caused. The script ends with a statement that fails on the violation.
-func (s *search) script(path []transition) string {
-	run := s.replay(path[:1])
-	// The first transition of a path only chooses the node that may crash; it is not a statement.
-	path = path[1:]
-	w := &scriptWriter{program: s.program, operator: s.program.operator()}
-	// An event's statement would replace the last result of the current session, which the final
-	// EXPECT may refer to.
-	if s.expect {
-		w.eventPrefix = w.operator + ": "
-	}
-	for i, tr := range path {
-		w.addTransition(run, tr)
-		// If the last transition fails or panics, that is the violation, and the script ends with
-		// it. The search has applied the earlier ones without error.
-		if run.tryApply(tr) != "" && i == len(path)-1 {
-			return w.render(run, s.violation)
-		}
-		w.expectRecoverError(run, tr)
-		w.addImmediate(run)
-		w.expectErrors(run.results)
-	}
-	w.lines = append(w.lines, s.finalChecks(run)...)
-	return w.render(run, s.violation)
-}
 
 // scriptWriter collects the lines of a script.
 type scriptWriter struct {
@@ -95,27 +67,6 @@ func prefixed(name string, st lang.Statement) string {
 	return name + ": " + lang.Ended(st.Canonical())
 }
 
-// expectErrors adds an EXPECT for each error result, because those errors are not the violation.
-func (w *scriptWriter) expectErrors(results []session.Result) {
-	for _, r := range results {
-		if r.Error != nil && r.By == "" {
-			w.lines = append(w.lines, fmt.Sprintf("%s: EXPECT ERROR %s", r.Session, r.Error.Code))
-		}
-	}
-}
-
-// expectRecoverError is expectErrors for a RECOVER of the script, which bypasses the sessions.
-func (w *scriptWriter) expectRecoverError(run *runner, tr transition) {
-	if tr.kind != runStatement {
-		return
-	}
-	t := &run.threads[tr.thread]
-	st, result := &w.program.threads[tr.thread].stmts[t.next-1], t.results[t.next-1]
-	if waitsForInquiries(st.Node) && result != "ok" {
-		w.lines = append(w.lines, fmt.Sprintf("%s: EXPECT ERROR %s", w.operator, result))
-	}
-}
-
 // finalChecks returns the statements that fail in the violating state.
 func (s *search) finalChecks(run *runner) []string {
 	run.checkWaitingExpectations()
@@ -139,22 +90,6 @@ func (s *search) finalChecks(run *runner) []string {
 		return []string{"AUTO ON", "ADVANCE 1m", name + ": BEGIN => OK"}
 	}
 	return []string{"CHECK"}
-}
-
-// render returns the complete script, including the setup.
-func (w *scriptWriter) render(run *runner, violation string) string {
-	var b strings.Builder
-	for l := range strings.SplitSeq("Found by conclave explore: "+violation, "\n") {
-		fmt.Fprintf(&b, "# %s\n", lang.Escape(l))
-	}
-	for _, l := range w.program.setupLines(run) {
-		fmt.Fprintln(&b, lang.Ended(l))
-	}
-	fmt.Fprintln(&b, "AUTO OFF")
-	for _, l := range w.lines {
-		fmt.Fprintln(&b, l)
-	}
-	return b.String()
 }
 
 // setupLines returns the setup, with a seed that loses the same unsynced log records as the path

@@ -3,6 +3,7 @@ package explore
 import (
 	"slices"
 
+	"conclave/engine"
 	"conclave/util/text/phrase"
 )
 
@@ -19,7 +20,7 @@ type schedule struct {
 	isBounded bool
 	maxDelays int
 	// isSequential keeps only the runs of a script under AUTO ON: during a statement, a node crashes only at a
-	// crash point. It needs isBounded, with no delay.
+	// crash point, and a message is lost only in its turn. It needs isBounded, with no delay.
 	isSequential bool
 }
 
@@ -42,7 +43,8 @@ func (run *runner) applySchedule(regular, faults []transition) (_, _ []transitio
 	}
 	oldest := pack(event, run.program.names)
 	if run.schedule.isSequential {
-		return append(regular[:0], oldest), nil
+		isOtherFault := func(tr transition) bool { return tr.kind != engine.TransitionDrop || tr.message != oldest.message }
+		return append(regular[:0], oldest), slices.DeleteFunc(faults, isOtherFault)
 	}
 	return run.chargeDelays(regular, oldest), run.chargeDelays(faults, oldest)
 }

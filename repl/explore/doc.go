@@ -9,8 +9,8 @@
 //	                                                  a message is lost or duplicated
 //
 // The search is breadth first, so a counterexample is short. Every transition corresponds to a
-// statement, so the counterexample is a runnable script. So is the example of each possible result
-// (example.go).
+// statement, so the counterexample is a runnable script (counterexample_record.go). So is the example
+// of each possible result (example.go).
 //
 // Identifiers such as W2 are the rules in docs/internals/protocol.md.
 //

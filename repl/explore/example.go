@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,7 +13,7 @@ import (
 
 // An example is a script that shows one result of the report, or a blocked state. It follows the
 // first path on which a search found that (example_search.go), so it is short, and the same with any
-// number of workers. Unlike a counterexample it must pass, so it is run while it is written: each error
+// number of workers. It must pass, so it is run while it is written: each error
 // that it meets gets an expectation. Its caption comes last, so that a class can predict the result.
 
 // witness is the place at which the search first found an answer.
@@ -103,8 +104,8 @@ func (p *Program) follow(e example, w pathWriter) (run *runner, last transition,
 	run = p.replay(e.runOptions, e.path[:1])
 	for _, last = range e.path[1:] {
 		w.addTransition(run, last)
-		if err := run.apply(last); err != nil {
-			return nil, last, err
+		if failure := run.tryApply(last); failure != "" {
+			return run, last, errors.New(failure)
 		}
 		w.addImmediate(run)
 		results := run.threads[e.thread].results
@@ -126,12 +127,7 @@ func (r *Report) record(e example, w *scriptWriter, path pathWriter) (string, er
 	if err != nil {
 		return "", err
 	}
-	rec.add(p.setupLines(run)...)
-	if !w.isAuto {
-		rec.add("AUTO OFF")
-	}
-	results := p.newScriptResults()
-	rec.onResult = results.add
+	results := w.addSetup(rec, run)
 	for _, line := range w.lines {
 		rec.add(line)
 		if e.combinationKey != "" {
@@ -156,6 +152,17 @@ func (r *Report) record(e example, w *scriptWriter, path pathWriter) (string, er
 	}
 	rec.add("SAY " + r.caption(run, e))
 	return rec.finish()
+}
+
+// addSetup starts the script of a run. It returns where rec collects the results of the later statements.
+func (w *scriptWriter) addSetup(rec *recorder, run *runner) *scriptResults {
+	rec.add(w.program.setupLines(run)...)
+	if !w.isAuto {
+		rec.add("AUTO OFF")
+	}
+	results := w.program.newScriptResults()
+	rec.onResult = results.add
+	return results
 }
 
 func (p *Program) newExampleWriter() *scriptWriter {

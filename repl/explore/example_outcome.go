@@ -63,9 +63,8 @@ func (x *expander) laterOutcomeOf(tr transition, u unknownResult) goal {
 	return goal{answer: u.answer, later: outcome}
 }
 
-// resolve repairs the faults of a run, and returns the outcome that STATUS then reports for a transaction.
-// It passes each statement to execute, which must run it on s.
-func (w *scriptWriter) resolve(s *session.Sessions, txn string, execute func(line string)) (outcome string) {
+// repair ends the faults of a run. It passes each statement to execute, which must run it on s.
+func (w *scriptWriter) repair(s *session.Sessions, execute func(line string)) {
 	cluster := s.Cluster()
 	if len(cluster.ArmedCrashPoints()) > 0 {
 		execute(w.eventPrefix + "KILL CLEAR")
@@ -81,6 +80,11 @@ func (w *scriptWriter) resolve(s *session.Sessions, txn string, execute func(lin
 	if len(down) > 0 {
 		execute(w.operator + ": RECOVER " + strings.Join(down, " "))
 	}
+}
+
+// resolve is like repair, and returns the outcome that STATUS then reports for a transaction.
+func (w *scriptWriter) resolve(s *session.Sessions, txn string, execute func(line string)) (outcome string) {
+	w.repair(s, execute)
 	stmts, _ := lang.ParseLine("STATUS "+txn, 0)
 	status := stmts[0].Node
 	if !slices.Contains(laterOutcomes, s.Look(status).Outcome) {

@@ -46,20 +46,25 @@ func (r *Report) minimizeExamples(o Options) error {
 				r.replaceExamples(found)
 				return nil
 			}
-			o.Crashes = budget.crashes
-			o.Drops = budget.drops
-			o.Dups = budget.dups
 			goals := &goalSet{open: map[goal]bool{}, found: found}
 			for g := range maxFaults {
 				goals.open[g] = true
 			}
-			if err := r.searchGoals(o, goals); err != nil {
+			if err := r.searchGoals(o.withFaults(budget), goals); err != nil {
 				return err
 			}
 		}
 	}
 	r.replaceExamples(found)
 	return nil
+}
+
+// withFaults returns o with another budget of faults.
+func (o Options) withFaults(budget faultCounts) Options {
+	o.Crashes = budget.crashes
+	o.Drops = budget.drops
+	o.Dups = budget.dups
+	return o
 }
 
 // searchGoals runs a search that ends when it has reached the goals.

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"fmt"
 	"slices"
 
 	"conclave/engine"
@@ -20,25 +21,28 @@ import (
 // maxSequentialStates bounds a sequential search, which runs to its end if one result needs a special order.
 const maxSequentialStates = 50_000
 
-// shortenExamples gives each example a sequential path, if there is one with as many faults.
-func (r *Report) shortenExamples(o Options) error {
-	o.Drops = 0
-	o.Dups = 0
+// sequential returns the options of a sequential search with the given faults.
+func (o Options) sequential(budget faultCounts) Options {
 	o.HasDelays = true
 	o.Delays = 0
 	o.isSequential = true
 	o.States = min(o.States, maxSequentialStates)
-	for o.Crashes = 0; o.Crashes <= r.limits.crashes && !r.hasInterruptedExamples; o.Crashes++ {
+	return o.withFaults(budget)
+}
+
+// shortenExamples gives each example a sequential path, if there is one with as many faults.
+func (r *Report) shortenExamples(o Options) error {
+	for crashes := 0; crashes <= r.limits.crashes && !r.hasInterruptedExamples; crashes++ {
 		goals := &goalSet{open: map[goal]bool{}, found: map[goal]example{}}
 		for _, e := range r.examples {
-			if e.numFaults() == o.Crashes {
+			if e.numFaults() == crashes {
 				goals.open[e.goal] = true
 			}
 		}
 		if len(goals.open) == 0 {
 			continue
 		}
-		if err := r.searchGoals(o, goals); err != nil {
+		if err := r.searchGoals(o.sequential(faultCounts{crashes: crashes}), goals); err != nil {
 			return err
 		}
 		for i, e := range r.examples {
@@ -64,6 +68,13 @@ func (w *sequentialWriter) addTransition(run *runner, tr transition) {
 	advance := w.eventPrefix + "ADVANCE 1m"
 	switch tr.kind {
 	case engine.TransitionDeliver, engine.TransitionStep:
+	case engine.TransitionDrop:
+		// This drops the first message between the two nodes, which may be an earlier one than tr's.
+		for _, m := range run.cluster.Messages() {
+			if m.Message == fmt.Sprintf("m%d", tr.message) {
+				w.insertBeforeLast(fmt.Sprintf("%s: DROP %s %s", w.operator, m.From, m.To))
+			}
+		}
 	case engine.TransitionTimer:
 		if w.advances && w.lines[len(w.lines)-1] != advance {
 			w.addStatement(advance)
@@ -81,7 +92,12 @@ func (w *sequentialWriter) addTransition(run *runner, tr transition) {
 			at.nth++
 		}
 	}
-	w.lines = slices.Insert(w.lines, len(w.lines)-1, w.killAt(at))
+	w.insertBeforeLast(w.killAt(at))
+}
+
+// insertBeforeLast adds a statement that arms a fault of the last statement.
+func (w *sequentialWriter) insertBeforeLast(line string) {
+	w.lines = slices.Insert(w.lines, max(len(w.lines)-1, 0), line)
 }
 
 func (w *sequentialWriter) addStatement(line string) {

@@ -20,6 +20,12 @@ func (w *worker) checkState() string {
 	if wrong := w.runner.wrongResult(); wrong != "" {
 		return wrong
 	}
+	// A script under AUTO ON cannot run CHECK between two events.
+	if w.schedule.isSequential {
+		if _, isPending := w.runner.cluster.Explorer().Oldest(); isPending {
+			return ""
+		}
+	}
 	for _, check := range w.program.checks {
 		var violations []string
 		for _, a := range w.checkCache.Check(w.runner.cluster, session.LevelOf(check)) {

@@ -76,8 +76,9 @@ func compareReduction(t *testing.T, script string, o Options) (whole, states int
 	for _, e := range slices.Sorted(maps.Keys(all)) {
 		if some[e] == 0 {
 			if missing++; missing < 5 {
-				t.Errorf("%+v: the reduced search misses terminal state %s\n%s", o, e,
-					full.script(full.path(int32(all[e]-1))))
+				w := full.program.newExampleWriter()
+				full.program.follow(full.newExample(goal{}, witness{state: int32(all[e] - 1)}), w)
+				t.Errorf("%+v: the reduced search misses terminal state %s\n%s", o, e, strings.Join(w.lines, "\n"))
 			}
 		}
 	}

@@ -20,7 +20,7 @@ type Report struct {
 	// state graph has a cycle.
 	Orders float64
 	// Wrong describes the invariant violation, or is "" if none was found. Script is the
-	// counterexample, and Length its number of transitions.
+	// counterexample. Length is the number of transitions after which the search has found a violation.
 	Wrong  string
 	Length int
 	Script string
@@ -44,6 +44,8 @@ type Report struct {
 	blocked         int
 	blockedWhy      string // the WHY text of one blocked terminal state
 	blockedAt       int    // transitions to that state
+
+	counterexample counterexample // zero if Wrong is ""
 
 	examples []example // those of the listed results, of the combinations, and of a blocked state
 	// hasInterruptedExamples means that Options.Stop has ended the search for the examples.
@@ -103,9 +105,7 @@ func (s *search) report() *Report {
 		r.examples = append(r.examples, e)
 	}
 	if s.violation != "" {
-		path := s.path(s.violatingState)
-		r.Length = len(path) - 1
-		r.Script = s.script(path)
+		r.Length = len(s.path(s.violatingState)) - 1
 	}
 	return r
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"conclave/explain/verdict"
+	"conclave/repl"
 	"conclave/repl/lang"
 	"conclave/util/text/phrase"
 )
@@ -25,6 +26,43 @@ func (r *Report) Text() string {
 func (r *Report) textWithoutLimits() string {
 	var b strings.Builder
 	line := lineWriter(&b)
+	if r.Wrong != "" {
+		r.writeViolation(&b, line)
+	} else {
+		r.writeSearch(line)
+		r.writeResults(line)
+		r.writeCommitPairs(line)
+		r.writeTogether(line)
+		r.writeBlocked(line)
+		line("")
+		r.writeVerdict(line)
+		r.writeUnneededRule(line)
+	}
+	return b.String()
+}
+
+// writeViolation writes the report of a search that has found a violation. The verdict and its account come
+// first, because a dashboard shows only the start of a long result.
+func (r *Report) writeViolation(b *strings.Builder, line func(string, ...any)) {
+	c := r.counterexample
+	line("VIOLATION after %s: %s.", phrase.Count(c.length, "transition"), lang.Escape(strings.TrimSuffix(r.Wrong, ".")))
+	if c.account != "" {
+		b.WriteString(repl.Paragraphs(c.account, reportWidth))
+	}
+	line("")
+	line("Counterexample:")
+	for l := range strings.SplitSeq(strings.Join(c.lines, "\n"), "\n") {
+		b.WriteString("  " + l + "\n")
+	}
+	line("")
+	r.writeSearch(line)
+	r.writeTogether(line)
+	line("")
+	line("To watch the counterexample, save it with conclave explore -o FILE, for conclave dash or conclave diagram.")
+}
+
+// writeSearch says what was searched, and how large the search was.
+func (r *Report) writeSearch(line func(string, ...any)) {
 	faults := r.limits.String()
 	if r.program.contains(killsNode) {
 		faults += " besides the script's KILL"
@@ -50,9 +88,10 @@ func (r *Report) textWithoutLimits() string {
 	line("")
 	line("%s, %s, %s", phrase.Count(r.States, "state"), phrase.Count(r.Choices, "transition"),
 		phrase.Count(r.Ends, "terminal state"))
-	r.writeResults(line)
-	r.writeCommitPairs(line)
-	r.writeTogether(line)
+}
+
+// writeBlocked counts the blocked terminal states, and explains one.
+func (r *Report) writeBlocked(line func(string, ...any)) {
 	if r.blocked > 0 {
 		line("")
 		line("%s blocked. For example, after %s:",
@@ -62,10 +101,6 @@ func (r *Report) textWithoutLimits() string {
 			line("  %s", l)
 		}
 	}
-	line("")
-	r.writeVerdict(&b, line)
-	r.writeUnneededRule(line)
-	return b.String()
 }
 
 // lineWriter returns a function that formats a line, wraps it, and writes it to b.
@@ -94,17 +129,9 @@ func (r *Report) previewText() string {
 	return b.String()
 }
 
-// writeVerdict writes the last paragraph of the report.
-func (r *Report) writeVerdict(b *strings.Builder, line func(string, ...any)) {
+// writeVerdict writes the last paragraph of a report without a violation.
+func (r *Report) writeVerdict(line func(string, ...any)) {
 	switch {
-	case r.Wrong != "":
-		line("VIOLATION after %s: %s.", phrase.Count(r.Length, "transition"),
-			lang.Escape(strings.TrimSuffix(r.Wrong, ".")))
-		line("Counterexample:")
-		line("")
-		for l := range strings.SplitSeq(strings.TrimSpace(r.Script), "\n") {
-			b.WriteString("  " + l + "\n")
-		}
 	case r.Unfired != "":
 		line("FAILED: %s. Move or remove that crash point.", r.Unfired)
 	case r.Whole && verdict.Judge(false, r.verdictLimits) == verdict.None:

@@ -134,7 +134,8 @@ func (p *Program) Run(o Options) (*Report, error) {
 
 // runAndReport runs the search, and then those for its examples.
 func (s *search) runAndReport() (*Report, error) {
-	o := s.options
+	asked := s.options
+	o := asked
 	s = s.complete()
 	if bounded := s.previews.violating; bounded != nil {
 		s = bounded
@@ -142,6 +143,11 @@ func (s *search) runAndReport() (*Report, error) {
 		o.Delays = bounded.schedule.maxDelays
 	}
 	r := s.report()
+	if s.violation != "" {
+		r.counterexample = s.simplestCounterexample(asked)
+		r.Wrong = s.program.withMissingRule(r.counterexample.violation)
+		r.Script = r.counterexample.script(r.Wrong)
+	}
 	if !o.Examples {
 		return r, nil
 	}

@@ -30,7 +30,7 @@ func (p *Program) withMissingRule(violation string) string {
 func (r *Report) writeUnneededRule(line func(string, ...any)) {
 	rule := r.program.missingRule()
 	switch {
-	case rule == safety.Nothing || r.Wrong != "":
+	case rule == safety.Nothing:
 	case rule == safety.OneVote || rule == safety.ForcedVote:
 		line("This search does not reorder Raft's messages, so it cannot find the two candidates in one term that need the "+
 			"rule %s; this is no proof of safety. HELP %[1]s has such a run.", rule)

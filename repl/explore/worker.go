@@ -258,7 +258,7 @@ func (x *expander) visit(tr transition) (points []point, unsynced int) {
 	switch {
 	case tr.crashes() || !slices.ContainsFunc(x.nodes, x.mayCrash): // no crash can be added
 	// An example prefers a crash at decision.logged to the equivalent one that an unsynced decision survives.
-	case x.allPoints, x.goals != nil:
+	case x.allPoints, x.goals != nil, x.schedule.isSequential:
 		points = slices.Clone(x.runner.points)
 	default:
 		points = x.runner.distinctCrashPoints(tr)

@@ -1,0 +1,150 @@
+package explore
+
+import (
+	"slices"
+	"strings"
+
+	"conclave/engine"
+	"conclave/engine/errcode"
+	"conclave/engine/protocol/anomaly"
+	"conclave/explain/txntrace"
+	"conclave/repl/lang"
+	"conclave/repl/result"
+	"conclave/util/text/phrase"
+)
+
+// A search stops in the first state that CHECK rejects. The damage is then inevitable, but often not yet done: a
+// decision is not synced, or a participant has not heard of it. So a counterexample runs on, until every node is
+// up and knows the outcome:
+//
+//	op: KILL n1 AT decision.logged
+//	T1: COMMIT
+//	T1: EXPECT ERROR OUTCOME_UNKNOWN
+//	op: RECOVER n1
+//	WHY T1
+//	CHECK
+//
+// Like an example, it is run while it is written. The report takes its sentences from that run.
+
+// counterexample is a script that fails on a violation.
+type counterexample struct {
+	violation string // one sentence, without its period
+	account   string // the output of WHY, or ""
+	lines     []string
+	length    int // the number of transitions to the violation
+}
+
+// script returns the counterexample as a file, whose first line is a comment on the violation.
+func (c counterexample) script(violation string) string {
+	return "# Found by conclave explore: " + lang.Escape(violation) + "\n" + strings.Join(c.lines, "\n") + "\n"
+}
+
+// lastingCounterexample returns the violation that s has found, as a script that runs on. It reports false if that
+// script ends without a violation. The script of a sequential search may also miss it, because timers fire in
+// another order.
+func (s *search) lastingCounterexample() (c counterexample, isLasting bool) {
+	// If the violation is a bug of the engine, the engine may panic once the script leaves the path.
+	defer func() { _ = recover() }()
+	const runsOn = true
+	if !s.schedule.isSequential {
+		w := s.newCounterexampleWriter()
+		return s.record(w, w, runsOn)
+	}
+	for _, advances := range []bool{false, true} {
+		w := s.newCounterexampleWriter()
+		w.isAuto = true
+		c, isLasting = s.record(w, &sequentialWriter{scriptWriter: w, advances: advances}, runsOn)
+		if isLasting {
+			break
+		}
+	}
+	return c, isLasting
+}
+
+// newCounterexampleWriter returns a writer that prefixes events only if an expectation may be the violation.
+func (s *search) newCounterexampleWriter() *scriptWriter {
+	w := s.program.newExampleWriter()
+	if !s.expect {
+		w.eventPrefix = ""
+	}
+	return w
+}
+
+// record runs the path to the violation as a script, and reports whether its last statement fails.
+func (s *search) record(w *scriptWriter, path pathWriter, runsOn bool) (c counterexample, isReproduced bool) {
+	p, e := s.program, s.violatingRun()
+	c = counterexample{violation: s.violation, length: len(e.path) - 1}
+	run, _, failure := p.follow(e, path)
+	var ending []string
+	if failure == nil {
+		ending = s.finalChecks(run)
+	} else {
+		// The violation is that the last transition fails or panics.
+		w.lines, ending = w.lines[:len(w.lines)-1], w.lines[len(w.lines)-1:]
+	}
+	rec, _ := newRecorder(p.base.Tooling.Exercises) // the default configuration is valid
+	results := w.addSetup(rec, run)
+	rec.add(w.lines...)
+	rec.onResult = nil
+	if failure != nil || ending == nil {
+		c.lines = slices.Concat(rec.lines, ending)
+		return c, false
+	}
+	hasSameResults := results.match(run, false)
+	stmts, _ := lang.ParseLine(ending[0], 0)
+	_, isCheck := stmts[0].Node.(lang.Check)
+	if isCheck && runsOn {
+		w.runOn(rec)
+	}
+	endResults := rec.execute(strings.Join(ending, "\n"))
+	last := &endResults[len(endResults)-1]
+	why := "WHY"
+	switch {
+	case len(last.Anomalies) > 0:
+		a := anomaly.CausesFirst(last.Anomalies, func(a result.Anomaly) string { return a.Name })[0]
+		c.violation = describeAnomaly(a)
+		why += " " + subjectOf(rec.sessions.Cluster(), a.Source)
+	case isCheck && last.Error != nil && last.Error.Code == errcode.Invariant:
+		c.violation = strings.TrimSuffix(last.Error.Message, ".")
+	case isCheck, last.Error == nil, !hasSameResults:
+		c.lines = slices.Concat(rec.lines, ending)
+		return c, false
+	}
+	c.account = rec.execute(why)[0].Text
+	// Before an EXPECT, a WHY could replace the result that is expected.
+	if isCheck && c.account != "" {
+		rec.lines = append(rec.lines, why)
+	}
+	c.lines = slices.Concat(rec.lines, ending)
+	return c, rec.err == nil
+}
+
+// runOn repairs the faults, and lets every message arrive.
+func (w *scriptWriter) runOn(rec *recorder) {
+	w.repair(rec.sessions, func(line string) { rec.add(line) })
+	cluster := rec.sessions.Cluster()
+	if !w.isAuto || len(cluster.Messages()) > 0 || len(cluster.InDoubt()) > 0 {
+		rec.add(w.eventPrefix + "ADVANCE 1m")
+	}
+	// A Percolator lock stays until a request meets it.
+	for _, lock := range cluster.PercolatorLocks() {
+		rec.add(w.operator + ": " + lang.Canonical(lang.Get{Key: lock.Key}))
+	}
+}
+
+// describeAnomaly returns a short sentence. It leaves the facts of a single commit to WHY.
+func describeAnomaly(a result.Anomaly) string {
+	if len(a.Source.FactEdges) > 0 {
+		return a.Name + ": " + anomaly.Lookup(a.Name).Definition
+	}
+	return a.Name + ": " + strings.Join(a.Words, ", ")
+}
+
+// subjectOf returns the range or the transaction whose account explains an anomaly best.
+func subjectOf(c *engine.Cluster, a engine.Anomaly) string {
+	if a.Raft != nil {
+		return a.Raft.Range
+	}
+	isHarmed := func(txn uint64) bool { return txntrace.Of(c, txn).Harm() != nil }
+	return phrase.Txn(a.Txns[max(slices.IndexFunc(a.Txns, isHarmed), 0)])
+}
