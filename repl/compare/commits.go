@@ -26,6 +26,7 @@ func (r *run) readCommits() {
 		if model := txntrace.Read(index.Events(c.txn), c.txn); model.HasBegun {
 			c.cost = model.Cost()
 			c.split = why.PartialCommit(model)
+			c.splitKind = model.SplitKind()
 		}
 	}
 	r.numRead = len(r.commits)
@@ -49,17 +50,17 @@ func writesManyKeys(st lang.Stmt) bool {
 	return row.Does.Has(trait.Writes) && row.Group != lang.GroupSQL && !isOneOp
 }
 
-// describePartialCommits returns a note on the run's first partial commit, for which the table has no column, or "".
-func (r *run) describePartialCommits() string {
-	halves := slices.DeleteFunc(slices.Clone(r.commits), func(c *response) bool { return c.split == "" })
-	if len(halves) == 0 {
+// describeSplitCommits returns a note on the run's first commit of a kind, for which the table has no column, or "".
+func (r *run) describeSplitCommits(kind txntrace.SplitKind) string {
+	commits := slices.DeleteFunc(slices.Clone(r.commits), func(c *response) bool { return c.splitKind != kind })
+	if len(commits) == 0 {
 		return ""
 	}
-	first := halves[0]
+	first := commits[0]
 	note := fmt.Sprintf("%s, line %d is a %s. The table has its client's result: %s.",
 		capitalize(r.scope(first.isAfterOverride)), first.line, first.split, first.column)
-	if more := len(halves) - 1; more > 0 {
-		note += " " + phrase.Count(more, "more partial commit follows", "more partial commits follow") + "."
+	if more := len(commits) - 1; more > 0 {
+		note += " " + phrase.Count(more, "more "+kind.String()+" follows", "more "+kind.String()+"s follow") + "."
 	}
 	return note
 }

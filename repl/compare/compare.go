@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/explain/txntrace"
 	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -63,7 +64,10 @@ func describeRuns(all []*run, file string) (notes []string) {
 			notes = append(notes, "The script does not run under "+r.name+": "+r.excluded)
 			continue
 		}
-		notes = append(append(notes, r.loads...), r.describeUnfired(), r.describePartialCommits())
+		notes = append(append(notes, r.loads...), r.describeUnfired())
+		for _, kind := range []txntrace.SplitKind{txntrace.PartialCommit, txntrace.LostCommit, txntrace.SplitDecision} {
+			notes = append(notes, r.describeSplitCommits(kind))
+		}
 		if len(runs) > 0 {
 			notes = append(notes, r.describeDiff(runs, file))
 		}

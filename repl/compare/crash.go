@@ -9,6 +9,7 @@ import (
 	"conclave/engine/crashpoint"
 	"conclave/engine/errcode"
 	"conclave/engine/protocol"
+	"conclave/explain/txntrace"
 	"conclave/repl/diagram"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -21,6 +22,8 @@ import (
 // crashScript.
 
 // crashScript produces one cell of the crash table. n1 is the coordinator and hosts neither key.
+// The first GETs show which readers wait. Only the last ones show the outcome, because a site may commit
+// after it has answered a GET.
 const crashScript = `PUT kim old; PUT zoe old
 client: BEGIN ON n1; PUT kim new; PUT zoe new
 KILL n1 AT %s
@@ -28,7 +31,8 @@ client: COMMIT
 kim: GET kim
 zoe: GET zoe
 %s
-RECOVER n1`
+RECOVER n1
+last: GET kim; GET zoe`
 
 // crashPoints lists the coordinator's crash points (the protocol steps at which KILL can crash it)
 // in order, each with what has happened by then.
@@ -54,7 +58,8 @@ type cell struct {
 	reached     bool     // the protocol has that crash point
 	client      string   // the result of the client's COMMIT
 	blockedKeys []string // the keys whose readers block until the coordinator recovers
-	updated     []string // the keys that end up with the new value
+	numUpdated  int      // of the keys that end up with the new value
+	isLost      bool     // the transaction is a lost commit
 	failed      string   // the result of a reader that got no value
 	untilTTL    bool     // the readers wait only until a Percolator lock expires
 }
@@ -68,6 +73,7 @@ func crashAt(point, name string, seed uint64) (c cell) {
 	r := runScript(name, session.Script{Stmts: stmts}, session.Config{Seed: seed},
 		func() bool { return false })
 	c.reached = len(r.unfired) == 0
+	isUpdated := map[string]bool{}
 	for _, resp := range r.responses {
 		get, isGet := resp.stmt.(lang.Get)
 		_, isCommit := resp.stmt.(lang.Commit)
@@ -76,16 +82,21 @@ func crashAt(point, name string, seed uint64) (c cell) {
 			c.client = "unknown"
 		case isCommit:
 			c.client = cmp.Or(resp.outcome, resp.text)
-		// Only a GET that does not return the old value needs recording.
-		case !isGet, resp.value == "old":
-		case resp.value == "new":
-			c.updated = append(c.updated, get.Key)
+		case !isGet:
+		case resp.value == "old", resp.value == "new":
+			isUpdated[get.Key] = resp.value == "new"
 		default:
 			c.failed = resp.statement + " " + resp.text
 		}
+		c.isLost = c.isLost || resp.splitKind == txntrace.LostCommit
 		c.untilTTL = c.untilTTL || resp.untilTTL
 		if isGet && resp.blocked {
 			c.blockedKeys = append(c.blockedKeys, get.Key)
+		}
+	}
+	for _, isNew := range isUpdated {
+		if isNew {
+			c.numUpdated++
 		}
 	}
 	return c
@@ -93,20 +104,26 @@ func crashAt(point, name string, seed uint64) (c cell) {
 
 // finalOutcome returns the transaction's outcome after the coordinator has recovered.
 func (c cell) finalOutcome() string {
-	if c.failed != "" {
+	switch {
+	case c.failed != "":
 		return c.failed
+	case c.isLost:
+		return txntrace.LostCommit.String()
 	}
-	return [...]string{"aborted", "half done", "committed"}[len(c.updated)]
+	return [...]string{"aborted", "half done", "committed"}[c.numUpdated]
 }
 
-// observed returns what readers observe while the coordinator is down.
+// isDamaged reports whether the crash has done more harm than to make readers wait.
+func (c cell) isDamaged() bool { return c.failed != "" || c.isLost || c.numUpdated == 1 }
+
+// observed returns the short value of the cell. Damage takes precedence over blocking.
 func (c cell) observed() string {
 	switch {
 	case !c.reached:
 		return "-"
 	case c.untilTTL:
 		return c.finalOutcome() + " after ttl"
-	case len(c.blockedKeys) > 0:
+	case len(c.blockedKeys) > 0 && !c.isDamaged():
 		return "blocked"
 	}
 	return c.finalOutcome()
@@ -123,12 +140,12 @@ func (c cell) gridField() diagram.Field {
 	switch {
 	case !c.reached:
 		return diagram.Field{Tone: diagram.Dim, Lines: []string{"no such point"}}
+	case c.isDamaged():
+		box.Tone = diagram.Bad
 	case isBlocked && !c.untilTTL:
 		box.Tone = diagram.Doubt
 		box.Head = "blocked, then " + c.finalOutcome()
-	case c.failed != "", len(c.updated) == 1:
-		box.Tone = diagram.Bad
-	case len(c.updated) == 2:
+	case c.numUpdated == 2:
 		box.Tone = diagram.Good
 	}
 	return box
@@ -168,9 +185,14 @@ func Crashes(names []string, seed uint64) *CrashTable {
 func (t *CrashTable) legend() []string {
 	lines := []string{
 		"n1 coordinates a write to kim on n2 and zoe on n3, and crashes at the point. " +
-			"Each cell is what the next GETs of the two keys observe.",
+			"Each cell has the outcome, unless the next GETs of the keys are blocked.",
 		"Blocked: the readers wait until n1 recovers. " +
 			"Half done: a partial commit, in which only one key gets its new value.",
+	}
+	hasLostCommit := func(r crashRow) bool { return slices.ContainsFunc(r.cells, func(c cell) bool { return c.isLost }) }
+	if slices.ContainsFunc(t.rows, hasLostCommit) {
+		lines = append(lines, "Lost commit: n1 has committed, but neither key gets its new value. "+
+			"Unlike blocking, that is permanent.")
 	}
 	if slices.Contains(t.names, protocol.Percolator.String()) {
 		lines = append(lines, "After ttl: the readers wait until a lock is older than lock-ttl.")

@@ -68,7 +68,9 @@ type response struct {
 	txn    uint64
 	column string        // of the table, which counts it
 	cost   txntrace.Cost // zero if the trace lacks the transaction's beginning
-	split  string        // of a partial commit: where it has committed, and where not
+	// split says where a transaction has committed, and where not. It is "" if splitKind is NotSplit.
+	split     string
+	splitKind txntrace.SplitKind
 }
 
 // update records a result of the statement. Waiting for STEP does not count as blocking.

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"conclave/engine/safety"
+	"conclave/repl/compare"
 )
 
 // Two-phase commit forces PREPARED and COMMITTED on each of the two participants, and COMMIT on the coordinator.
@@ -34,6 +35,23 @@ func TestNotesOnMissingRules(t *testing.T) {
 	} {
 		if !strings.Contains(notes, want) {
 			t.Errorf("the notes lack %q:\n%s", want, notes)
+		}
+	}
+}
+
+func TestCrashTableWithoutARule(t *testing.T) {
+	names := "two-phase without-wait-before-commit without-wait-before-abort without-forced-decision"
+	table := compare.Crashes(strings.Fields(names), 1)
+	rows, legend := table.Rows()
+	got := strings.Join(rows.Tuples(), "\n") + legend + table.SVG()
+	for _, want := range []string{
+		`("prepare.sent 2", blocked, committed, aborted, blocked)`,
+		`(client.told, blocked, committed, "lost commit", "lost commit")`,
+		"Lost commit: n1 has committed",
+		`fill="#b91c1c">lost commit<`,
+	} {
+		if !strings.Contains(got, want) {
+			t.Errorf("no %s in\n%s", want, got)
 		}
 	}
 }
