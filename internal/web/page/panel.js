@@ -109,18 +109,19 @@ export function showView(view) {
   const hasNewChoices = showWelcome(view, lessons, (name, text) => act?.(name, text));
   const isOfSetup = mode === "exercise" && results.length === 0;
   const hasNewAccount = showAccount(isOfSetup ? {} : view);
+  pinSummary();
   const caption = [...(lesson?.caption ?? welcome?.caption ?? []), "", question?.text ?? ""];
   const hasNewCaption = fill("caption", ...layOut(caption, { paragraphEnd: /[.?!:]$/, run: (text) => act?.("run", text) }));
   if (hasNewCaption || (hasNewAccount && mode !== "exercise")) part("reading").scrollTop = 0;
   fill("score", lesson?.score ? `Your score: ${lesson.score}.` : "");
   const offerButtons = offers.map(({ label, name, text }) => newButton({ label, run: () => act?.(name, text) }));
   if (lesson?.isOffScript) offerButtons.push(newButton({ label: "Undo my changes", run: () => act?.("return", "") }));
-  // Where the first sentence stays at the top, as on a phone, the steps scroll below it.
+  // Where the first sentence stays at the top, the steps scroll below it.
   const followsSteps = (hasNewAccount || hasNewChoices) && !question && isSummarySticky();
   if (followsSteps) reveal("causes", "rule");
   if (hasNewChoices && !view.account) reveal("caption", "offers"); // it ends with the question that the buttons answer
   const hasNewOffers = fill("offers", ...offerButtons);
-  if (hasNewOffers || (followsSteps && mode === "session")) reveal("offers", "offers");
+  if (hasNewOffers || (followsSteps && mode === "session")) revealOffers();
 
   fill("switch", ...(isDashboard ? [wide("Back to the "), "prompt"] : [wide("Watch on the "), "dashboard"]));
   part("state").hidden = nodes.length === 0;
@@ -171,7 +172,19 @@ function without(sentences, others) {
   return rest;
 }
 
-const isSummarySticky = () => getComputedStyle(part("summary")).position === "sticky";
+/** Keeps the account's first sentence at the top of the panel, if that leaves room for a few lines of its steps. */
+function pinSummary() {
+  const minRoom = 3.5 * parseFloat(getComputedStyle(part("causes")).lineHeight);
+  const room = part("reading").clientHeight - part("summary").offsetHeight;
+  part("summary").classList.toggle("pinned", Boolean(shown.account) && mode !== "exercise" && room >= minRoom);
+}
+
+const isSummarySticky = () => part("summary").classList.contains("pinned");
+
+/** Scrolls to the buttons of the faults, unless that would hide the account's first sentence. */
+function revealOffers() {
+  if (!shown.account || isSummarySticky()) reveal("offers", "offers");
+}
 
 /** Scrolls the panel to an element, but not so far that the top of another is covered. */
 function reveal(/** @type {string} */ id, /** @type {string} */ keptID) {
@@ -185,13 +198,14 @@ function reveal(/** @type {string} */ id, /** @type {string} */ keptID) {
 
 /** Brings back into view what the user is to answer, after the panel has changed its size. */
 function revealAfterResize() {
+  pinSummary();
   if (shown.question) {
     part("reading").scrollTop = 0;
     revealQuestion(shown.question);
   } else if (shown.welcome?.choices && !shown.account) {
     reveal("caption", "offers");
   } else if (mode !== "exercise") {
-    reveal("offers", "offers");
+    revealOffers();
   }
 }
 

@@ -191,6 +191,27 @@ test("after a fault in a lesson the caption is the account, and a suggested stat
   }
 });
 
+test("a missing rule is announced, and a long first sentence of WHY stays in view without covering its steps", async () => {
+  const script = "SET without forced-prepare; BEGIN ON n1; PUT joe 1; PUT zoe 2; KILL n2 AT vote.sent; COMMIT; RECOVER n2\n";
+  for (const options of [{ ...phone, viewport: { width: 320, height: 568 } }, { viewport: { width: 1280, height: 800 } }]) {
+    const { page, dashboard } = await visit("", { ...options, reducedMotion: "reduce" });
+    await page.getByRole("link", { name: "Try it yourself" }).click();
+    await page.locator("#session").waitFor();
+    await dashboard();
+    await page.locator("#terminal textarea").focus();
+    await page.keyboard.type(script);
+    await page.locator("#summary", { hasText: "left out" }).waitFor();
+    await page.locator("#rule", { hasText: "forces PREPARED" }).waitFor();
+    await page.keyboard.type("GET joe\n");
+    await page.locator("#announcement", { hasText: /GET joe.*The rule forced-prepare is left out\.$/ }).waitFor({ state: "attached" });
+    const boxOf = (/** @type {string} */ selector) => page.locator(selector).evaluate((e) => e.getBoundingClientRect().toJSON());
+    const panel = await boxOf("#reading");
+    assert.ok((await boxOf("#summary")).top >= panel.top - 1, "the panel has scrolled past the first sentence");
+    await page.locator("#reading").evaluate((e) => (e.scrollTop = e.scrollHeight));
+    assert.ok(panel.bottom - (await boxOf("#summary")).bottom >= 70, "the first sentence covers the steps");
+  }
+});
+
 test("keys work after a click on the panel, and a double click on Next skips no question", async () => {
   const { page, says } = await visit("#run=dash+in-doubt+--step+1");
   await says("Step 1 of");
