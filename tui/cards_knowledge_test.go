@@ -23,10 +23,10 @@ func TestCardHasNoOutcomeThatItsNodeHasNotLearned(t *testing.T) {
 		lines []string
 		want  string
 	}{
-		"lost messages": {[]string{transfer, "PARTITION n3", "T1: COMMIT"}, "T1 has not voted"},
+		"lost messages": {[]string{transfer, "PARTITION n3", "T1: COMMIT"}, "T1 not known here"},
 		"crash before the vote": {
 			[]string{transfer, "KILL n3", "T1: COMMIT", "RECOVER n3; STATUS T101"},
-			"T1 has not voted",
+			"T1 not known here",
 		},
 		"crash after a no": {
 			[]string{transfer, "VOTE n3 NO", "T1: COMMIT", "KILL n3; RECOVER n3"},

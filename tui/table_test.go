@@ -233,7 +233,7 @@ func TestScreensOfFaults(t *testing.T) {
 		{"KILL n3 AT vote.sent\n" + commit, "! T1 committed", ""},
 		{"KILL n1 AT prepare.sent\n" + commit + "\nADVANCE 1s", "ASK T1?|ABORTED|! T1 aborted", ""},
 		{"KILL n1 AT votes.in\n" + commit + "\nb: " + commit + "\nRECOVER n1", "! T1 aborted", ""},
-		{"PARTITION n3\n" + commit, "T1 aborted|T1 has not voted", ""},
+		{"PARTITION n3\n" + commit, "T1 aborted|T1 not known here", ""},
 		{"KILL n1 AT onephase.logged\nPUT a 1", "✓ T1 committed", ""},
 		{precommit + "\nADVANCE 1s", "PRECOMMITTED|! T1 aborted", ""},
 		{precommit + "\nADVANCE 1s\nRECOVER n1", "T1 outcome unknown|T1 aborted", ""},

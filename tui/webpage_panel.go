@@ -48,6 +48,10 @@ func (p *pageModel) panelView(s *scene.Scene) webpage.View {
 	if loadState := p.describeLoad(); loadState != "" {
 		view.Results = append(view.Results, loadState)
 	}
+	// A screen reader announces the results, and cannot see the header.
+	if len(view.Results) > 0 {
+		view.Results = append(view.Results, describeMissingRule(s)...)
+	}
 	// Without a selection, the welcome offers only its own choices.
 	if p.welcome == nil || hasSelection {
 		view.Buttons = p.panelButtons()
@@ -247,11 +251,17 @@ func describeOutput(r *result.Result) string {
 	return strings.Join(lines, "\n")
 }
 
-// describeNodes returns a paragraph for each node, after one for the rule that they all leave out, if any.
-func describeNodes(s *scene.Scene) (list []string) {
-	if rule := s.Step.MissingRule; rule != "" {
-		list = append(list, "The rule "+rule+" is left out.")
+// describeMissingRule returns a sentence on the rule that the cluster leaves out, or nil.
+func describeMissingRule(s *scene.Scene) []string {
+	if s.Step.MissingRule == "" {
+		return nil
 	}
+	return []string{"The rule " + s.Step.MissingRule + " is left out."}
+}
+
+// describeNodes returns a paragraph for each node, after one for the rule that they all leave out, if any.
+func describeNodes(s *scene.Scene) []string {
+	list := describeMissingRule(s)
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		text := []string{sentence(n.Name+" is "+n.State, n.Reason)}

@@ -126,7 +126,7 @@ func AccountOf(a *why.Account) *Account {
 	for _, step := range a.Steps {
 		shown.Steps = append(shown.Steps, step.Text)
 	}
-	if a.IsSettled && a.State == txntrace.Committed {
+	if a.IsSettled && a.State == txntrace.Committed && !a.IsHarmed {
 		shown.Outcome = "committed"
 	} else if a.IsSettled && a.State == txntrace.Aborted {
 		shown.Outcome = "aborted"

@@ -1,7 +1,9 @@
 package drive
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"conclave/engine"
 	"conclave/engine/view"
@@ -16,8 +18,8 @@ import (
 // subject's:
 //
 //   - as an alarm, called its announcement, when the transaction reaches an ending: it has
-//     committed or aborted, is in doubt, has an unknown outcome, or has committed on some nodes
-//     only (txntrace.Split);
+//     committed or aborted, is in doubt, has an unknown outcome, or has different outcomes on its
+//     nodes (txntrace.Split);
 //   - in place of a script's caption that does not apply, as after the user has killed a node.
 
 // announcement returns the summary of a transaction's account as an alarm, and reports whether the
@@ -28,7 +30,7 @@ import (
 //     a lesson's next step may still resolve it.
 //   - Voting that has ended in an abort, or in a commit despite a fault, is announced even beside a
 //     caption.
-//   - So is a commit without a write that has failed.
+//   - So is a commit without a write that has failed, and one that a missing rule has harmed.
 //   - Anything else is left to the caption, if there is one: a lesson may be about to ask how it
 //     ends.
 //   - A commit without a fault is announced only in the step that ends it. The alarm for a problem
@@ -66,7 +68,7 @@ func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool
 		survivesFault := hasFault && (t.HasAskedForVotes() || !isNarrated)
 		isDue := needsExplaining && hasJustEnded && !isNarrated
 		isLeftToSaga := !isPrepared && b.driver.isOfUnsuccessfulSaga(txn)
-		isShown = (isIncomplete || survivesFault || isDue) && !isLeftToSaga
+		isShown = (isIncomplete || a.IsHarmed || survivesFault || isDue) && !isLeftToSaga
 	case txntrace.Aborted:
 		isUnexpected := !isNarrated && !t.clientWasTold(view.ReplyRolledBack)
 		isShown = t.HasAskedForVotes() || (isUnexpected && stepHasResults)
@@ -82,10 +84,10 @@ func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool
 	switch {
 	case isPrepared:
 		// A participant has yet to learn the outcome.
+	case a.State == txntrace.Aborted, a.IsHarmed:
+		alarm.Tone = diagram.Bad
 	case a.State == txntrace.Committed && !isIncomplete:
 		alarm.Tone = diagram.Good
-	case a.State == txntrace.Aborted:
-		alarm.Tone = diagram.Bad
 	}
 	return alarm, isShown
 }
@@ -106,10 +108,20 @@ func (b *sceneBuilder) isOutdatedByFault(txn uint64) bool {
 
 func (b *sceneBuilder) splitAlarm(txn uint64) scene.Alarm {
 	return scene.Alarm{
-		Words:     scene.PartialCommit + ": " + b.account(txn).Summary,
+		Words:     b.splitLabel(txn) + ": " + b.account(txn).Summary,
 		Tone:      diagram.Bad,
 		AccountOf: txn,
 	}
+}
+
+// splitLabel returns a label such as "LOST COMMIT" for a split transaction, and "" for any other.
+func (b *sceneBuilder) splitLabel(txn uint64) string {
+	if b.account(txn).State != txntrace.Split {
+		return ""
+	}
+	// Without the beginning of the trace, only the logs show the split, and they have a commit.
+	kind := cmp.Or(b.model(txn).SplitKind(), txntrace.PartialCommit)
+	return strings.ToUpper(kind.String())
 }
 
 // explainedTxn returns the transaction whose account the screen shows. That is the subject, unless
@@ -133,7 +145,7 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 		announced := b.account(s.Alarms[0].AccountOf)
 		isCompletedMove := slices.Contains(b.completedMoves(), s.Alarms[0])
 		s.Step.Facts.IsSuccessAnnounced = isCompletedMove ||
-			(scene.HasCommittedEverywhere(announced) && b.incompleteCommit(announced) == "")
+			(scene.IsSuccess(announced) && b.incompleteCommit(announced) == "")
 		if v := b.driver.sagaWithVerdict(); v != nil && s.Alarms[0] == b.driver.sagaVerdict(v) {
 			s.Step.Facts.AnnouncedSaga = v.Name
 		}
@@ -147,6 +159,7 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 	}
 	a := b.account(b.explainedTxn())
 	s.Step.Facts.Account = a
+	s.Step.Facts.SplitLabel = b.splitLabel(a.Txn)
 	s.Step.Facts.LacksWrite = b.incompleteCommit(a) != ""
 	isExplained := func(v *engine.TraceView) bool { return v.Txn == a.Txn }
 	s.Step.IsVictim = slices.ContainsFunc(b.victims, isExplained)
@@ -181,7 +194,7 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 		// announcement.
 		alarm.AccountOf = 0
 		alarm.LinearWords = ""
-		alarm.Words = b.name(a.Txn) + " " + endingNames[a.State]
+		alarm.Words = b.name(a.Txn) + " " + cmp.Or(s.Step.Facts.SplitLabel, endingNames[a.State])
 	}
 }
 
@@ -190,5 +203,4 @@ var endingNames = map[txntrace.State]string{
 	txntrace.InDoubt:   "IN DOUBT",
 	txntrace.Committed: scene.StateCommitted,
 	txntrace.Aborted:   scene.StateAborted,
-	txntrace.Split:     scene.PartialCommit,
 }

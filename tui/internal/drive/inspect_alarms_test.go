@@ -121,7 +121,7 @@ func (in *inspection) incompleteCommit(txn uint64) string {
 func (in *inspection) wantEnding(txn uint64) scene.Alarm {
 	t, reply := in.why(txn), in.lastReply(txn)
 	if t.account.State == txntrace.Split {
-		words := "PARTIAL COMMIT: " + t.account.Summary
+		words := strings.ToUpper(t.SplitKind().String()) + ": " + t.account.Summary
 		return scene.Alarm{Words: words, Tone: diagram.Bad, AccountOf: txn}
 	}
 	hasFault, hasVotes := len(t.account.Faults) > 0, t.HasAskedForVotes()

@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/protocol"
+	"conclave/engine/safety"
 	"conclave/engine/tooling"
 	"conclave/engine/view"
 	"conclave/explain/recordtext"
@@ -136,6 +137,7 @@ func (b *sceneBuilder) phases(summary *nodeSummary) (phases []scene.RolePhase) {
 		state = recordtext.TypeName(state, s.Protocol)
 		p := scene.RolePhase{Role: role, State: state, Tone: scene.StateTones[state]}
 		p.HasVoted = role == scene.Participant && s.hasVoted(node)
+		p.HasOutcome = s.hasOutcome()
 		p.IsPrimary = role == scene.Participant && s.isPrimaryOn(node)
 		if role == scene.Coordinator && state == scene.StateAborted {
 			p.IsPresumed = s.PresumesAbort()
@@ -272,7 +274,12 @@ func (s *subject) coordinatorState(summary *nodeSummary, role *engine.TxnRoleVie
 	// decision.
 	isSplit := s.state == txntrace.Split
 	hasReachedCommitPoint, hasDecidedToAbort := s.Ending.Commit != nil, s.Ending.Abort != nil
+	isHarmed := s.Harm() != nil && s.Harm().Damage != txntrace.InAnomaly
+	forgetsTooEarly := s.Omits(safety.AllAcks) || s.Omits(safety.ForcedCommit)
+	hasOwnAbort := s.PresumesAbort() || s.Coordinator.Abort != nil
 	switch {
+	case isInOwnLog && role == nil && isHarmed && forgetsTooEarly:
+		return scene.StateForgotten
 	case isInOwnLog && decision.IsDurable:
 		return scene.StateCommitted
 	case role != nil && role.Phase == view.PhaseVoting:
@@ -290,9 +297,8 @@ func (s *subject) coordinatorState(summary *nodeSummary, role *engine.TxnRoleVie
 	case isSplit && !s.HasAskedForVotes():
 		// The subject has run without a commit protocol.
 		return scene.StatePartial
-	case isSplit && s.HasLostDecision():
-		// The coordinator's restart has dropped a corrupt COMMIT record. It presumes abort,
-		// although a participant has committed.
+	case (isSplit || isHarmed) && hasOwnAbort, isSplit && s.HasLostDecision():
+		// The coordinator has lost its COMMIT record, or a participant has committed without one.
 		return scene.StateAborted
 	case s.state == txntrace.Committed, isSplit && hasReachedCommitPoint:
 		return scene.StateCommitted

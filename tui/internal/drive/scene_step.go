@@ -6,6 +6,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/view"
 	"conclave/explain/recordtext"
+	"conclave/explain/txntrace"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/tui/internal/focus"
@@ -39,6 +40,7 @@ func (b *sceneBuilder) findFocus() {
 		Digest: b.traceDigest, Nodes: b.c.NodeNames(), Ranges: b.ranges, Keys: keys,
 		Unfinished: b.txns, IsReplicated: b.c.Replicas() > 1,
 	})
+	b.keepSplitTxnInFocus()
 	if b.accountReplacesCaption {
 		b.focusOnLastCommit()
 	}
@@ -156,6 +158,37 @@ func (b *sceneBuilder) keysInTexts() (keys []string) {
 		add(r.From)
 	}
 	return keys
+}
+
+// keepSplitTxnInFocus keeps a split transaction first in focus until the next write, because the reads
+// that follow it show its damage. A statement that names a transaction, such as WHY T4, still moves
+// the focus.
+func (b *sceneBuilder) keepSplitTxnInFocus() {
+	d := b.driver
+	namesTxn := func(r *result.Result) bool { return r.Subject != "" && r.By == "" }
+	isRequested := slices.ContainsFunc(lastN(d.recentResults, d.numStepResults), namesTxn)
+	if len(b.focus.Txns) == 0 || isRequested || d.showsLoad() {
+		return
+	}
+	writer := latestWriter(b.traceFrom(d.firstUnhiddenSeq))
+	if writer == b.focus.Txn() || b.model(writer).SplitKind() == txntrace.NotSplit {
+		return
+	}
+	unfinished := slices.DeleteFunc(b.focus.Txns, func(txn uint64) bool {
+		return txn == writer || b.txnView(txn).Txn == 0
+	})
+	b.focus.Txns = append([]uint64{writer}, unfinished...)
+}
+
+// latestWriter returns the transaction of the latest write of a key or of a log record, or 0.
+func latestWriter(trace []engine.TraceView) uint64 {
+	for i := range slices.Backward(trace) {
+		v := &trace[i]
+		if v.Txn != 0 && (v.EventKind() == engine.TraceAppend || txntrace.IsWriteOf(v, v.Key())) {
+			return v.Txn
+		}
+	}
+	return 0
 }
 
 // focusOnLastCommit adds the latest commit to the focus. Once the user has disturbed a script, an

@@ -31,6 +31,9 @@ type Facts struct {
 	// Account explains the state of Step.Subject, or of the victim of a deadlock that the subject
 	// has just survived. It is nil without a subject, and during a LOAD.
 	Account *why.Account
+	// SplitLabel is "PARTIAL COMMIT", "LOST COMMIT" or "SPLIT DECISION" if Account is of a transaction whose
+	// nodes disagree on its outcome, and otherwise "".
+	SplitLabel string
 	// LacksWrite means that Account is of a commit without a write that has failed.
 	LacksWrite bool
 	// IsSuccessAnnounced means that the first alarm reports a commit which every participant has
@@ -139,11 +142,13 @@ func (s Status) IsProblem() bool { return s == Unresolved || s == Failed }
 // Tone returns the tone in which the status is shown.
 func (s Status) Tone() diagram.Tone { return StatusTones[s] }
 
-// HasCommittedEverywhere reports whether an account is that of a commit that every participant has
-// applied.
-func HasCommittedEverywhere(a *why.Account) bool {
-	return a.State == txntrace.Committed && a.IsSettled
+// IsSuccess reports whether an account is that of a commit that every participant has
+// applied, and that no missing rule has harmed.
+func IsSuccess(a *why.Account) bool {
+	return a.State == txntrace.Committed && a.IsSettled && !a.IsHarmed
 }
 
-// IsRoutine reports whether an account is that of a commit that no fault has affected.
-func IsRoutine(a *why.Account) bool { return a.State == txntrace.Committed && len(a.Faults) == 0 }
+// IsRoutine reports whether an account is that of a commit that no fault or missing rule has affected.
+func IsRoutine(a *why.Account) bool {
+	return a.State == txntrace.Committed && len(a.Faults) == 0 && !a.IsHarmed
+}

@@ -75,6 +75,7 @@ type RolePhase struct {
 	IsPrimary   bool // the participant has, or had, Percolator's primary lock
 	IsPresumed  bool // the coordinator has restarted without a decision, and logs no ABORT
 	IsLearned   bool // the coordinator has crashed undecided, and others have decided to abort
+	HasOutcome  bool // the transaction has committed or aborted, so no vote is awaited
 	Changed     bool // by the last action
 }
 
@@ -107,6 +108,9 @@ const (
 	// StateNoRecord means that no message has reached the node, or that the node has lost an open
 	// transaction.
 	StateNoRecord = "NO RECORD"
+	// StateForgotten means that a missing rule has let the coordinator forget a commit that a
+	// participant still needed.
+	StateForgotten = "FORGOTTEN"
 	// StateUnknown means that the node does not know the outcome.
 	StateUnknown = "UNKNOWN"
 )

@@ -15,10 +15,6 @@ import (
 // Isolated is the Node.State of a node that a network partition separates from other nodes.
 const Isolated = "cut off"
 
-// PartialCommit labels a transaction that has committed on some of its nodes only, and the cards of
-// its nodes.
-const PartialCommit = "PARTIAL COMMIT"
-
 // SideName names a side of a network partition, given its index in Network.Cuts.
 func SideName(i int) string {
 	if i > 'Z'-'A' {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/explain/txntrace"
 	"conclave/explain/why"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
@@ -29,11 +28,11 @@ func (p *painter) account() *why.Account { return p.s.Step.Facts.Account }
 // listsAccount reports whether the steps are listed in place of the results.
 func (p *painter) listsAccount() bool { return p.ui.State.ShowsSteps && p.account() != nil }
 
-// isInPartialCommit reports whether n has a role in the account's transaction, and that has
-// committed on some nodes only.
-func (p *painter) isInPartialCommit(n *scene.Node) bool {
+// isInSplitTxn reports whether n has a role in the account's transaction, and the nodes disagree on
+// its outcome.
+func (p *painter) isInSplitTxn(n *scene.Node) bool {
 	role := p.s.Step.Cards[n.Name].Phase.Role
-	return role != "" && p.account() != nil && p.account().State == txntrace.Split
+	return role != "" && p.s.Step.Facts.SplitLabel != ""
 }
 
 // accountLines returns the steps of the account, followed by its rule and its cost (in messages and

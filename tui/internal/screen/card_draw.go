@@ -224,13 +224,13 @@ func (o omissions) describeRecords() (short, long string) {
 }
 
 // borderOf returns the border of a node's card, which shows the state even without colour. A double
-// border means in doubt, like the double lifeline, or a partial commit. A dashed one means down or
+// border means in doubt, like the double lifeline, or a split transaction. A dashed one means down or
 // isolated.
 func (p *painter) borderOf(n *scene.Node) (canvas.Frame, style.Ink) {
 	switch {
 	case n.State == view.NodeDown:
 		return canvas.Dashed, style.Bad
-	case p.isInPartialCommit(n):
+	case p.isInSplitTxn(n):
 		return canvas.Double, style.Bad
 	case p.isAloneOnSide(n):
 		return canvas.Dashed, style.Doubt
@@ -249,8 +249,8 @@ func (p *painter) stateLabel(n *scene.Node) span {
 	switch {
 	case n.State == view.NodeDown:
 		return span{"DOWN", style.Bad}
-	case p.isInPartialCommit(n):
-		return span{scene.PartialCommit, style.Bad}
+	case p.isInSplitTxn(n):
+		return span{p.s.Step.Facts.SplitLabel, style.Bad}
 	case p.isAloneOnSide(n):
 		return span{"ISOLATED", style.Doubt}
 	case isInDoubt(n) && p.s.Load == nil && p.s.Traffic == nil:

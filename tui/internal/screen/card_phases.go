@@ -81,12 +81,13 @@ func (p *painter) phaseWords(phase scene.RolePhase, role scene.Role) []string {
 	// Only in a commit without votes is a coordinator's state COMMITTING. Its role then says merely
 	// "one phase".
 	commitsWithoutVotes := phase.State == scene.StateCommitting
+	isVoteAwaited := p.hasVotingBegun() && !phase.HasVoted && !phase.HasOutcome
 	switch {
 	case phase.Role == scene.OnDisk:
 		return []string{"on disk: " + phase.State, "disk: " + phase.State, phase.State}
 	case phase.State == scene.StatePrepared && phase.HasVoted:
 		return []string{"voted yes", "prepared"}
-	case phase.State == scene.StateNoRecord && p.hasVotingBegun() && !phase.HasVoted:
+	case phase.State == scene.StateNoRecord && isVoteAwaited:
 		return []string{"has not voted", "not voted"}
 	case isCoordinator && phase.State == scene.StateCommitted && p.hasVotingBegun():
 		return []string{"decided: commit", "chose commit", "commits"}

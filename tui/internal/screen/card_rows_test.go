@@ -197,6 +197,7 @@ func TestBordersOfAPartialCommitInAPartition(t *testing.T) {
 	s := sceneOf(6)
 	s.Step.Facts.Account = accountOf()
 	s.Step.Facts.Account.State = txntrace.Split
+	s.Step.Facts.SplitLabel = "PARTIAL COMMIT"
 	s.Network.Cuts = []scene.Cut{{Nodes: []string{"n2"}}, {Nodes: []string{"n1", "n3", "n4", "n5", "n6"}}}
 	for i, role := range []string{scene.OnDisk, scene.Participant, scene.Coordinator} {
 		s.Step.Cards[s.Nodes[i].Name] = scene.Card{Phase: scene.Phase{Role: role}}

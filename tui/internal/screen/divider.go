@@ -70,7 +70,7 @@ func (p *painter) alarmLines() []spans {
 		text = span{successMark + kvtext.Requote(a.Summary), style.Good}
 	case p.listsAccount() && !isAlarmOfThisAccount:
 		// The listed steps need their own summary above them.
-		isSuccess := isWhole && scene.HasCommittedEverywhere(a)
+		isSuccess := isWhole && scene.IsSuccess(a)
 		text = span{alarmMark(isSuccess) + kvtext.Requote(a.Summary), style.BandAccent}
 	case len(p.s.Alarms) == 0:
 		return nil

@@ -98,6 +98,8 @@ var glossary = []term{
 	{"blocked", "no node it can ask knows"},
 	{"at {<crash point>}|AT {<crash point>}", "a protocol step"},
 	{"PARTIAL COMMIT", "not all nodes committed"},
+	{"LOST COMMIT", "no site kept its writes"},
+	{"SPLIT DECISION", "nodes disagree on outcome"},
 	{"heuristic|Heuristic|HEURISTIC", "decided by an operator"},
 	{"ISOLATED", "a partition cuts it off"},
 	{"side <letter>", "its side of a partition"},

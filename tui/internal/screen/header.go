@@ -23,7 +23,7 @@ import (
 // mode changes.
 func (p *painter) drawHeader() {
 	const modeWidth, timeAndModeWidth, gap = 14, 24, 2
-	const minWidthForBar = 100
+	const minWidthForBar, minNameWidth = 100, 14
 	a, step := p.c.All(), &p.s.Step
 	mode, ink := p.modeLabel()
 	modeX := a.PutRight(a.W-edgeWidth, 0, mode, ink)
@@ -36,19 +36,21 @@ func (p *painter) drawHeader() {
 		progress = fmt.Sprintf("step %d of %d", step.Number, step.Count)
 	}
 	summaries := p.clusterSummaries()
+	name := cmp.Or(p.s.Script.Name, "conclave")
 	maxNameWidth := a.W / 4
 	if step.MissingRule != "" { // it must fit, because it changes the meaning of everything below
 		missingRule = "without " + step.MissingRule
 		protocol := summaries[len(summaries)-1]
 		room := left.W - edgeWidth - len(missingRule) - 3*gap
-		if progress != "" && len(progress)+len(protocol) >= room {
+		// The progress and the protocol are shortened before the name is cut below this width.
+		nameWidth := min(phrase.Width(name), minNameWidth)
+		if progress != "" && nameWidth+len(progress)+len(protocol) > room {
 			progress = fmt.Sprintf("%d/%d", step.Number, step.Count)
 			protocol, _, _ = strings.Cut(protocol, ",") // without the replicas and the clocks
 			summaries = append(summaries, protocol)
 		}
-		maxNameWidth = min(maxNameWidth, max(room-len(progress)-len(protocol), 1))
+		maxNameWidth = min(maxNameWidth, max(room-len(progress)-len(protocol), nameWidth))
 	}
-	name := cmp.Or(p.s.Script.Name, "conclave")
 	x := a.PutIn(edgeWidth, 0, maxNameWidth, name, style.Strong) + gap
 	if progress != "" {
 		x = left.Put(x, 0, progress, style.Text) + gap
