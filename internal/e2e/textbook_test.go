@@ -65,6 +65,7 @@ func TestTextbookCosts(t *testing.T) {
 				}
 			}
 			check("T1: COMMIT", costs[book][0])
+			check("BREAK votes.in; T1: COMMIT => WAITING\nT1: ROLLBACK; RUN", costs[book][2])
 			for site := range n {
 				check(fmt.Sprintf("VOTE n%d NO; T1: COMMIT => ERROR CONFLICT", site+2), costs[book][1])
 			}
