@@ -160,6 +160,9 @@ type Counters struct {
 	// ForcedWrites counts the forced log records of transactions, on every replica, while the trace
 	// or the history is recorded.
 	ForcedWrites int64
+	// NonTxnMessages counts those of Messages that belong to no transaction, such as Raft's heartbeats
+	// and elections.
+	NonTxnMessages int64
 }
 
 // Link holds the injected faults of the link from one node to another.

@@ -162,12 +162,7 @@ func (w *writer) describeCost(cost txntrace.Cost) string {
 	if extra := cost.Inquiries + cost.Repeats; extra > 0 {
 		messages += fmt.Sprintf(" and %s more for inquiries and repeats;", phrase.Number(extra))
 	}
-	text := fmt.Sprintf("%s: %s %s.", label, messages, phrase.Count(cost.ForcedWrites, "forced write"))
-	hasPrintedCount := w.Events[0].Statement() == "BEGIN" && w.HasReportedCommit()
-	if hasPrintedCount && slices.ContainsFunc(w.Records, (*txntrace.Record).IsEntry) {
-		text += " COMMIT's figure can differ: it counts all traffic until its reply."
-	}
-	return text
+	return fmt.Sprintf("%s: %s %s.", label, messages, phrase.Count(cost.ForcedWrites, "forced write"))
 }
 
 func countWords(text string) int { return len(strings.Fields(text)) }

@@ -405,9 +405,11 @@ func (s *Sessions) counters() engine.Counters {
 	return s.cluster.Counters()
 }
 
-// cost returns the messages and log records between two readings of the counters.
+// cost returns the messages and log records between two readings of the counters. Like WHY, it leaves out
+// the messages that belong to no transaction.
 func cost(before, after *engine.Counters) result.Cost {
+	numOthers := after.NonTxnMessages - before.NonTxnMessages
 	return result.Cost{
-		Messages: after.Messages - before.Messages, Records: after.Records - before.Records,
+		Messages: after.Messages - before.Messages - numOthers, Records: after.Records - before.Records,
 	}
 }

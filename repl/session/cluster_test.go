@@ -22,6 +22,19 @@ func TestCommitReportsCost(t *testing.T) {
 	}
 }
 
+func TestCommitCountsTheMessagesThatWhyCounts(t *testing.T) {
+	for _, setup := range []string{
+		"SET mode locking", "SET latency 5ms", "SET protocol percolator", "KILL n2", "KILL n3 AT vote.sent",
+	} {
+		s := newOnEngine(t, Config{})
+		exec(t, s, "CLUSTER REPLICAS 3; "+setup+"; BEGIN; PUT alice 1; PUT zoe 2")
+		want := fmt.Sprintf(": %d messages,", exec(t, s, "COMMIT")[0].Cost.Messages)
+		if account := exec(t, s, "WHY")[0].Text; !strings.Contains(account, want) {
+			t.Errorf("after %s, WHY lacks %q:\n%s", setup, want, account)
+		}
+	}
+}
+
 func TestKeys(t *testing.T) {
 	s := newOnEngine(t, Config{})
 	exec(t, s, "PUT zoe 1; PUT ann 1; PUT anna 1; PUT andy 1; DELETE andy; PUT joe 1; PUT 'a b' 1")

@@ -102,6 +102,7 @@ func (c *Clients) ReadCounters(out *view.Counters) {
 	out.Held, out.Resumed = c.sched.Paused, len(c.finished) > 0
 	out.AllUp = !slices.ContainsFunc(c.sched.World.Members(), scheduler.IsDown)
 	out.ForcedWrites = c.sched.World.Counters.ForcedWrites
+	out.NonTxnMessages = c.sched.World.Counters.NonTxnMessages
 	out.HasRetiredNode = c.sched.World.HasRetiredNode()
 }
 

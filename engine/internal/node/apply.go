@@ -188,6 +188,9 @@ func (n *Node) send(m msg.Message, background bool) {
 	if to != n.ID {
 		w.externalEffects++
 	}
+	if head.Txn == 0 {
+		w.Counters.NonTxnMessages++
+	}
 	id, result := w.Sim.Send(n.ID, to, m, background)
 	n.traceMessage(effect.Sent, m, id, to)
 	if result == sim.Dropped {

@@ -203,7 +203,8 @@ func (h *host) Send(m msg.Message) {
 	n := h.node
 	w := n.world
 	var to *host
-	switch head, kind := m.Route(); kind { // as in recipient, which is too large to inline
+	head, kind := m.Route()
+	switch kind { // as in recipient, which is too large to inline
 	case msg.ForParticipant:
 		to = w.routes.lookup(head.Range.Range)
 	case msg.ForCoordinator:
@@ -219,6 +220,9 @@ func (h *host) Send(m msg.Message) {
 	}
 	if to.node != n {
 		w.externalEffects++
+	}
+	if head.Txn == 0 {
+		w.Counters.NonTxnMessages++
 	}
 	e := w.Sim.SendNow(w.exec.priority.Background)
 	e.From, e.To, e.Incarnation = n.ID, to.node.ID, to.node.incarnation

@@ -75,6 +75,9 @@ type Counters struct {
 	Redirects, Lookups                               int64 // with a placed directory
 	LostMessages                                     int64
 
+	// NonTxnMessages counts the sent messages that belong to no transaction.
+	NonTxnMessages int64
+
 	// ForcedWrites counts the forced records of transactions, but only while records are observed for
 	// the trace or the history, so that a cluster without either does not pay for it.
 	ForcedWrites int64
