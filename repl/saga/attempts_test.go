@@ -71,7 +71,7 @@ var dialogues = map[string]struct {
 		result => <nil> saga s begins mine=true`},
 	"a takeover": {take, `read open ONE => "open owner=bob turn=2 steps=1|0.1 a UNDO PUT a 0"
 		commit => over
-		result => saga s is taken over from ann: 1 step done mine=true`},
+		result => saga s is taken over from ann mine=true`},
 	"a takeover without a reply has committed": {take, `read open NONE => turn=2
 		unknown => retry
 		read open owner=bob turn=2 steps=0 => nothing

@@ -131,8 +131,7 @@ func (c *Call) stepDoneText() string {
 }
 
 func (c *Call) takeoverText() string {
-	return fmt.Sprintf("%s is taken over from %s: %s done", c.named(), c.Known.Owner,
-		steps(c.Known.Standing))
+	return c.named() + " is taken over from " + c.Known.Owner
 }
 
 func (c *Call) endedText() string { return c.named() + " is done: " + steps(c.Known.Standing) }

@@ -297,6 +297,12 @@ func (run *SagaRun) Fill(r *result.Result) *result.Error {
 	case lang.Saga:
 		// The value is the number of steps that have committed and are not compensated.
 		r.HasValue, r.Value.S = true, strconv.Itoa(run.call.Known.Standing)
+		// The sentence is printed after the value.
+		unit := "steps"
+		if run.call.Known.Standing == 1 {
+			unit = "step"
+		}
+		r.Told[0] = unit + " completed; " + r.Told[0]
 		if run.lostTimeout > 0 {
 			r.Warnings = append(r.Warnings,
 				warning.ExpiredSaga(lang.Quote(run.call.Name), lang.D(run.lostTimeout).String()))
