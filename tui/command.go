@@ -61,6 +61,9 @@ elections follow by themselves. ? explains the screen, and lists all keys.
 To record a script as a GIF, see HELP RECORDING at the prompt.
 If you quit in the middle of a script, it prints the command that continues.
 
+If a script has the line "# steps: paragraphs", a step runs up to a blank line,
+PAUSE or ASK, and a line that ends in "# hidden" runs without being shown.
+
 A script can also be piped in. These keys move through a script:` + describePlaybackKeys(),
 		// The command takes the flags that configure a cluster, and --data.
 		Cluster: true,

@@ -168,10 +168,17 @@ func commandOnFile(ts *testscript.TestScript, args []string) *exec.Cmd {
 }
 
 // TestHelpFitsScreen checks that each command's help has at most 40 lines of at most 80 columns,
-// and that its usage lines start with its name.
+// and that its usage lines start with its name. The list of commands and the next prompt fit 24 lines.
 func TestHelpFitsScreen(t *testing.T) {
 	table := cli.Commands()
+	overview := table.Help(table[0])
+	if n := strings.Count(overview, "\n"); n > 23 {
+		t.Errorf("--help has %d lines", n)
+	}
 	for _, c := range table {
+		if !strings.Contains(overview, " "+c.Name) {
+			t.Errorf("--help does not name %s", c.Name)
+		}
 		text := table.Help(c)
 		lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 		if len(lines) > 40 {

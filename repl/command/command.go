@@ -80,7 +80,7 @@ func (t Table) Run(o *repl.Options, args []string) int {
 	p, err := t.parse(c, o, rest)
 	switch {
 	case err != nil:
-		return usageError(o, c.Name, err.Error())
+		return usageError(o, cmp.Or(c.Name, "flags"), err.Error())
 	case p.help:
 		return o.Print(t.Help(c))
 	case p.version:
@@ -158,12 +158,16 @@ func (t *Table) helpCommand() *Command {
 	return &Command{
 		Name:    "help",
 		Summary: "show this help, or the help for a command or a topic",
-		Usage:   []string{"help [COMMAND]", "help TOPIC"},
-		Help: `Lists the commands, or describes one command and its flags. For any other word,
-it shows what HELP does at the prompt. conclave help index lists the topics.`,
+		Usage:   []string{"help [COMMAND]", "help flags", "help TOPIC"},
+		Help: `Lists the commands, or describes one command and its flags. conclave help flags
+lists the flags for the prompt and for scripts. For any other word, it shows
+what HELP does at the prompt. conclave help index lists the topics.`,
 		Run: func(o *repl.Options, args []string) int {
 			if len(args) == 0 {
 				return o.Print(t.Help((*t)[0]))
+			}
+			if strings.EqualFold(args[0], "flags") {
+				return o.Print(flagsHelp((*t)[0]))
 			}
 			if c := t.lookup(args[0]); c != nil {
 				return o.Print(t.Help(c))

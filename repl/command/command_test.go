@@ -147,6 +147,8 @@ func TestHelp(t *testing.T) {
 		"play --help":        "  --speed N        N times as fast\n",
 		"--help play":        "It plays.",
 		"play a -h":          "It plays.",
+		"help flags":         "  --keep-going     run on\n",
+		"help FLAGS":         "the end",
 		"help help":          "conclave help [COMMAND]",
 		"--version":          "conclave " + version.Default,
 		"version":            "conclave " + version.Default,

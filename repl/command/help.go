@@ -21,10 +21,19 @@ func (t Table) Help(c *Command) string {
 	}
 	b.WriteString(strings.Trim(c.Help, "\n") + "\n")
 	if c.Name == "" {
-		b.WriteString(t.commandList() + " Flags, before or after arguments:\n")
-	} else {
-		b.WriteString("\nFlags, before or after the arguments:\n")
+		b.WriteString(t.commandList())
 	}
+	// conclave has so many commands that its flags would push them off a screen of 24 lines.
+	if c.Name == "" && c.program == "" {
+		return b.String() + "conclave help flags lists the flags, environment variables and exit codes.\n"
+	}
+	return b.String() + "\n" + flagsHelp(c)
+}
+
+// flagsHelp returns the list of c's flags, and the text that follows it.
+func flagsHelp(c *Command) string {
+	var b strings.Builder
+	b.WriteString("Flags, before or after the arguments:\n")
 	c.flags(&repl.Options{}).VisitAll(func(f *flag.Flag) {
 		isAlsoCommand := f.Name == "help" || f.Name == "version"
 		if c.Name == "" && isAlsoCommand {
@@ -34,10 +43,7 @@ func (t Table) Help(c *Command) string {
 		fmt.Fprintf(&b, "  %-16s %s\n", strings.TrimSpace(spelling(f.Name)+" "+value), usage)
 	})
 	if c.Tail != "" {
-		if c.Name != "" { // the root's help has no line to spare
-			b.WriteString("\n")
-		}
-		b.WriteString(strings.Trim(c.Tail, "\n") + "\n")
+		b.WriteString("\n" + strings.Trim(c.Tail, "\n") + "\n")
 	}
 	return b.String()
 }
@@ -45,20 +51,19 @@ func (t Table) Help(c *Command) string {
 // audiences groups conclave's commands by who needs them.
 var audiences = []struct{ heading, commands string }{
 	{"For students and teachers:", "lesson dash connect exercise grade lab schedule diagram compare link"},
-	{"For developers of applications and protocols:", "race serve test check changes inspect fuzz explore load bench"},
+	{"For developers of applications and protocols:", "race serve test check fuzz explore load"},
 }
 
-// builtIns are the commands that every program has. The list gives only their names.
-var builtIns = []string{"completion", "man", "help", "version"}
+// minorCommands are the commands of which the list gives only the names.
+var minorCommands = []string{"bench", "changes", "inspect", "completion", "man", "help", "version"}
 
-// commandList returns the part of the root command's help that lists the other commands. Its last
-// line is left open.
+// commandList returns the part of the root command's help that lists the other commands.
 func (t Table) commandList() string {
 	var b strings.Builder
 	rest := t.names()
 	list := func(heading string, names []string) {
 		for _, name := range names {
-			if slices.Contains(rest, name) && !slices.Contains(builtIns, name) {
+			if slices.Contains(rest, name) && !slices.Contains(minorCommands, name) {
 				fmt.Fprintf(&b, "%s  %-16s %s\n", heading, name, t.lookup(name).Summary)
 				heading, rest = "", slices.DeleteFunc(rest, func(n string) bool { return n == name })
 			}
@@ -70,7 +75,7 @@ func (t Table) commandList() string {
 		}
 	}
 	list("Commands:\n", t.names())
-	b.WriteString("Also " + strings.Replace(phrase.And(rest), "help", "help NAME", 1) + ".")
+	b.WriteString("Also " + strings.Replace(phrase.And(rest), "help", "help NAME", 1) + ".\n")
 	return b.String()
 }
 

@@ -47,6 +47,7 @@ func TestReleasedTopics(t *testing.T) {
 func TestHelpExplainsStandardTerms(t *testing.T) {
 	for word := range strings.SplitSeq(`ACID, MVCC, quorum, AppendEntries, RequestVote, split brain,
 		CanCommit, PreCommit, DoCommit, ConditionalPut, batching, eventual consistency, canary,
+		hidden, paragraphs,
 		compensation, replica, replica set, Raft group, leader, follower, coordinator, participant,
 		prepared, in doubt, intent, transaction record, anchor range, heuristic decision,
 		timestamp oracle, low watermark, transaction watermark, garbage collection, tombstone,

@@ -306,7 +306,7 @@ var clusterRows = []Row{
 		Text:    "Changes a setting. HELP SETTINGS explains the settings and SHOW lists their values.",
 		Example: "SET isolation serializable; BEGIN; COMMIT"},
 	{Form: "SAY text", Stmt: Say{}, Does: Inspects | trait.KeepsLastResult | Portable,
-		Text:    "Prints the rest of the line. The dashboard shows it as a caption.",
+		Text:    "Prints the rest of the line. The dashboard shows it as a caption. See HELP paragraphs.",
 		Example: "SAY Now n3 crashes before it sends the decision."},
 	{Form: "PAUSE", Stmt: Pause{}, Does: Inspects | trait.KeepsLastResult | trait.External | Portable,
 		Text: "On a terminal, waits for a key and runs any statements typed meanwhile. In a pipe " +
