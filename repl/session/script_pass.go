@@ -22,6 +22,10 @@ var passableCodes = []string{
 	errcode.Unavailable, errcode.OutcomeUnknown, errcode.TxnAborted,
 }
 
+// isViolation reports whether an error reports a violated invariant or an anomaly, which can be the point
+// of a script too. The statement that returns it has had its effect, so no transaction lacks a write.
+func isViolation(code string) bool { return code == errcode.Invariant || code == errcode.Anomaly }
+
 // PassErrors makes scripts pass errors until stop is called. It is for a dashboard that borrows the sessions
 // of the prompt.
 func (t Tooling) PassErrors() (stop func()) {
@@ -41,7 +45,8 @@ func (s *Sessions) canPass(f Failure) bool {
 		return false
 	}
 	hasOwnRule := f.isSourced || s.script.saved.isDifference(f)
-	return slices.Contains(passableCodes, f.Code) && !f.splitsTxn && !hasOwnRule
+	isHarmless := isViolation(f.Code) || (slices.Contains(passableCodes, f.Code) && !f.splitsTxn)
+	return isHarmless && !hasOwnRule
 }
 
 // PassedBefore returns the error that the script would pass if it ran st now, or nil. Under any other
