@@ -388,7 +388,7 @@ func TestBackAcrossDroppedRounds(t *testing.T) {
 func TestMoveShowsItsStages(t *testing.T) {
 	for _, replicas := range []string{"1", "3"} {
 		script := "CLUSTER REPLICAS " + replicas + " LATENCY 1ms\nSPLIT c\nADD NODE\nREBALANCE\n"
-		s := newHarness(t, script, 120, 40).press("space", "space", "space").shows(" n4 ")
+		s := newHarness(t, script, 120, 40).press("space", "space").shows(" n4 ")
 		for _, stage := range []string{
 			"1 of 4: snapshot", "2 of 4: catch-up", "3 of 4: switch", "4 of 4: old replica removed",
 		} {

@@ -278,8 +278,7 @@ func TestSlowlyTypedStatementIsUndone(t *testing.T) {
 	// The s of "set" saves a screenshot.
 	t.Chdir(t.TempDir())
 	for _, word := range []string{"get", "Del", "set", "ver", "use"} {
-		s := newHarness(t, "CLUSTER REPLICAS 3\nPUT zoe 1\n"+threePuts, 80, 24).
-			press("space", "space")
+		s := newHarness(t, "CLUSTER REPLICAS 3\nPUT zoe 1\n"+threePuts, 80, 24).press("space")
 		now, before := time.Now(), s.screen()
 		s.m.now = func() time.Time { now = now.Add(10 * time.Second); return now }
 		if s.press(word); !s.m.ui.Command.Open || s.m.ui.Command.Text != word {

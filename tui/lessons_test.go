@@ -38,7 +38,9 @@ func TestLongKeysUseEmptyRows(t *testing.T) {
 
 func TestViolationsHaveABanner(t *testing.T) {
 	s := newHarness(t, "three-phase", 80, 24)
-	s.pressUntil("space", "! PARTIAL COMMIT: T").pressUntil("space", "CHECK failed")
+	// The banner would answer the question on that screen.
+	s.pressUntil("space", "PARTIAL COMMIT").hides("! PARTIAL COMMIT").press("a", "enter")
+	s.shows("! PARTIAL COMMIT: T").pressUntil("space", "CHECK failed")
 	s.shows("! CHECK failed: ", "atomicity violation in T")
 
 	s = newHarness(t, "PUT a 1; PUT b 1\nx: BEGIN; GET a; PUT b 0\ny: BEGIN; GET b; PUT a 0\n"+
@@ -243,12 +245,12 @@ func TestLessonTakesAnswers(t *testing.T) {
 	progress := quiz.OpenProgress(func(string) (string, bool) { return history, true })
 	s := newHarness(t, "hello", 80, 24)
 	s.m.world.finishedLessons = progress
-	s.pressUntil("space", "( ) n1  ( ) n2  ( ) n3").hides("ANSWER")
-	s.press(":GET ann", "enter").shows("( ) n3")
+	s.pressUntil("space", "a) n1   b) n2   c) n3").hides("ANSWER")
+	s.press(":GET ann", "enter").shows("c) n3")
 	s.press("n3", "enter").shows("✓ right", "On which node")
 	s.press("B", "B").pressUntil("space", "On which node").shows("✓ right")
-	s.press("enter").pressUntil("space", "( ) 1  ( ) 5")
-	s.press("down", "down").shows("(•) 5").press("enter").shows("✗ wrong  the answer is: 1")
+	s.press("enter").pressUntil("space", "a) 1   b) 5")
+	s.press("down", "down").shows("▸b) 5").press("enter").shows("✗ wrong  the answer is: 1")
 	isFinished := func() bool {
 		list := progress.List(lesson.Course(s.m.world.Lessons), "").Text()
 		return strings.Contains(list, "✓")

@@ -67,7 +67,7 @@ type visit struct {
 
 func TestScriptKeysAgreeWithAStack(t *testing.T) {
 	t.Parallel()
-	const last = 10
+	const questionStep, last = 5, 10
 	var straight []visit
 	for s := newHarness(t, navigatedScript, 80, 24); len(straight) <= last; s.press("space") {
 		straight = append(straight, visit{step: len(straight), position: s.position()})
@@ -93,7 +93,9 @@ func TestScriptKeysAgreeWithAStack(t *testing.T) {
 					press("space")
 					stack = append(stack, visit{top().step + 1, true, s.position()})
 				} else {
-					press(oneOf(r, "space", "right", "n ", " b "))
+					// At the question, the first b picks a choice.
+					back := ifElse(top().step+1 == questionStep, "bb", "b")
+					press(oneOf(r, "space", "right", "n ", " "+back+" "))
 					stack = append(stack, straight[top().step+1])
 				}
 			case "back":

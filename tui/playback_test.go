@@ -445,7 +445,7 @@ func TestLoadTakesThreeToTwentySeconds(t *testing.T) {
 		"1200ms": 3 * time.Second, "6s": 6 * time.Second, "60s": 20 * time.Second,
 	} {
 		s := newHarness(t, "SET latency 100ms\nLOAD read CLIENTS 1 KEYS 2 FOR "+length, 80, 24).
-			press("space", "space").loadFrames(3)
+			press("space").loadFrames(3)
 		var total time.Duration
 		for _, delay := range s.delays {
 			total += delay
@@ -486,7 +486,7 @@ func TestQueuedJobsRunOnceAndInOrder(t *testing.T) {
 func TestPlaybackShowsTheEndingSoonAfterAFault(t *testing.T) {
 	s := newHarness(t, "CLUSTER NODES 9\nMSET a 1 d 1 g 1 j 1 m 1 p 1 s 1 v 1 z 1\nPAUSE\n", 80, 24)
 	s.ticks = 100
-	s.press("space", "n", ":HEAL", "enter", "p")
+	s.press("n", ":HEAL", "enter", "p")
 	checkRule(t, "the events that play, of 36", len(s.delays),
 		int(maxFaultTime/(offScriptDelay+minAnimation))+1)
 }

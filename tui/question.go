@@ -92,11 +92,15 @@ func (s *questionState) skipFinalQuestion() bool {
 }
 
 // showQuestion adds the choices or the verdict to the caption of sc, and the score to a script that
-// has ended.
+// has ended. It hides the alarms that could give the answer away.
 func (m *model) showQuestion(sc *scene.Scene) {
 	s := &m.questions
 	if s.current != nil {
 		sc.Caption = slices.Concat(sc.Caption, s.captionLines(m.w))
+	}
+	if s.unanswered() != nil {
+		sc.Alarms = sc.QuestionAlarms
+		sc.Step.Facts.IsSuccessAnnounced = false
 	}
 	m.ui.State.HasQuestion = s.current != nil
 	// A web page sets HidesCaption, and shows the captions and the score itself.
@@ -158,7 +162,7 @@ func (s *questionState) captionLines(screenWidth int) (lines []string) {
 		add("", text)
 	} else {
 		for i, choice := range q.Choices {
-			add(ifElse(i == s.picked, "(•) ", "( ) "), lang.Escape(choice))
+			add(ifElse(i == s.picked, "▸", " ")+quiz.Label(i)+") ", lang.Escape(choice))
 		}
 	}
 	endRow()

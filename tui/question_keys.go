@@ -12,9 +12,9 @@ import (
 )
 
 // answerInput has the modes of a script's question (ASK). The user picks a choice with the arrow
-// keys, or types it. The shortcuts keep working, so the n of the answer "n3" first acts as the
-// shortcut for the next event. The 3 shows that an answer was meant, so the event is undone, and
-// the prompt opens with "n3".
+// keys or its letter, or types it. The other shortcuts keep working, so the n of the answer "n3" first
+// acts as the shortcut for the next event. The 3 shows that an answer was meant, so the event is
+// undone, and the prompt opens with "n3".
 type answerInput struct {
 	m *model
 	// started is nil unless the last key may have started an answer, or that answer is at the
@@ -78,6 +78,26 @@ func (a *answerInput) questionMode() mode {
 			hintRow("q", "quit"),
 		},
 	}
+}
+
+// labelMode lets a letter pick the choice that it labels. It is among the shortcuts, so the letter can
+// still start a statement. Once its choice is picked, a letter such as b has its usual meaning.
+func (a *answerInput) labelMode() mode {
+	s := &a.m.questions
+	q := s.unanswered()
+	if q == nil || a.m.overlays.isOpen() {
+		return mode{name: "choice labels", isOff: true}
+	}
+	var bindings []binding
+	for i := range q.Choices {
+		// If the choices are letters themselves, the text comes before the label, as at the prompt.
+		answer, _ := quiz.Read(q.Ask, quiz.Label(i))
+		choice := slices.Index(q.Choices, answer)
+		bindings = append(bindings, binding{
+			keys: quiz.Label(i), when: func() bool { return s.picked != choice }, do: func() { s.picked = choice },
+		})
+	}
+	return mode{name: "choice labels", bindings: bindings}
 }
 
 // handleFirstKey notes a key that may start an answer, and usually lets it act as a shortcut too.

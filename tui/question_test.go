@@ -64,5 +64,5 @@ func TestLongChoicesAreWrapped(t *testing.T) {
 		s.send(tea.WindowSizeMsg{Width: w, Height: 18})
 		checkChoicesAreWhole(s, fmt.Sprint(w, " columns"))
 	}
-	s.shows("( ) "+long, "( ) "+wide)
+	s.shows("a) "+long, "b) "+wide)
 }

@@ -32,7 +32,7 @@ func (k *singleKeys) modes() modeStack {
 
 // shortcutModes returns the modes whose letters the detector sees first, and may later undo.
 func (k *singleKeys) shortcutModes() modeStack {
-	stack := modeStack{k.overlayMode(), presenterRemote{k.m}.mode()}
+	stack := modeStack{k.overlayMode(), k.m.answerInput.labelMode(), presenterRemote{k.m}.mode()}
 	if k.m.load != nil {
 		stack = append(stack, k.m.load.mode())
 	}

@@ -89,8 +89,10 @@ func (d *Driver) Seek(step int) error {
 		}
 	}
 	d.interrupted.Store(false)
+	d.seekTarget = target
+	defer func() { d.seekTarget = 0 }()
 	for d.nextStmt < target && !d.interrupted.Load() {
-		if isLastStep := d.script.stepEnd(d.nextStmt) == target; isLastStep {
+		if isLastStep := d.script.keyPressEnd(d.nextStmt) >= target; isLastStep {
 			d.baselineScene()
 		}
 		if !d.Next() {

@@ -48,6 +48,7 @@ func (d *Driver) runCaption(g stmtGroup) {
 		// The groups of a paragraph share one caption.
 		if d.script.startsCaption(d.nextStmt, g) {
 			d.caption.clear()
+			d.closeEarlierWhy()
 		}
 		d.caption.add(say)
 		hasWrongNumber := d.intervened &&

@@ -15,7 +15,7 @@
 //   - A step of the script is what one call of Next runs: one or more groups or, if the script asks
 //     for it, a paragraph (its lines up to a blank one). "The latest step" is the latest step of
 //     the script, or typed line, that has run a statement. A script can hide statements, with their
-//     results and events.
+//     results and events. Next also runs the step that follows a CLUSTER, SET, INVARIANT or RESET.
 //   - The active statement (Driver.active, nil if there is none) is the one that runs event by
 //     event. It is also said to be in flight. If it was typed at the prompt, it is said to play,
 //     and each of the driver's STEP statements is one of its steps. A standalone statement neither

@@ -39,6 +39,8 @@ type Driver struct {
 	isPasting bool // a line of that paste is running
 	// pausesAtErrors is set while an action must end before it passes an error; see errorAhead.
 	pausesAtErrors bool
+	// seekTarget is the index of the statement before which Seek must stop. It is 0 unless Seek is running.
+	seekTarget int
 	// isRunningHidden is set while a statement runs that the script hides.
 	isRunningHidden bool
 	redo            redoStack

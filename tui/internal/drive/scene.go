@@ -64,6 +64,8 @@ func (b *sceneBuilder) build() *scene.Scene {
 	s.Alarms = b.alarms(s.Nodes)
 	b.addAccount(s)
 	b.addWarnings(s)
+	b.omitSummaryShownByWhy(s)
+	b.addQuestionAlarms(s)
 	b.addStop(s)
 	b.addScriptFacts(&s.Step.Facts)
 	b.addTxnNames(s)
@@ -98,6 +100,21 @@ func (b *sceneBuilder) readState() {
 	// A step without a transaction must not hide one in doubt.
 	if len(b.focus.Txns) == 0 && b.subject.isInDoubt() {
 		b.focus.Txns = []uint64{b.subject.ID}
+	}
+}
+
+// addQuestionAlarms selects the alarms that stay on the screen while a question is open. A fault is the
+// premise of a question, whereas its consequences may be the answer.
+func (b *sceneBuilder) addQuestionAlarms(s *scene.Scene) {
+	if _, _, isAsking := b.driver.Question(); !isAsking {
+		return
+	}
+	var faults alarmList
+	b.addFaultAlarms(&faults, false)
+	for _, alarm := range s.Alarms {
+		if s.Mode == scene.ScriptFailed || slices.Contains(faults, alarm) {
+			s.QuestionAlarms = append(s.QuestionAlarms, alarm)
+		}
 	}
 }
 

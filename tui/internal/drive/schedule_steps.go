@@ -78,7 +78,7 @@ func (s Stepper) forward(by stepUnit) bool {
 	isIdle := d.active == nil && d.failed == nil && !d.isRevisiting()
 	isPlay := func(st lang.Statement) bool { return isA[play.Stmt](st.Node) }
 	restOfStep := func() []lang.Statement {
-		return d.script.stmts[d.nextStmt:d.script.stepEnd(d.nextStmt)]
+		return d.script.stmts[d.nextStmt:d.script.keyPressEnd(d.nextStmt)]
 	}
 	switch {
 	case d.active.isSchedule():

@@ -265,6 +265,32 @@ func (s *Script) joinsNext(g stmtGroup) bool {
 	return isCaptionedRaft || s.isSetup(g.stmt) || areAdjacentTables
 }
 
+// configures reports whether g is a CLUSTER, SET, INVARIANT or RESET that is a step of its own, but has
+// nothing to show. The key press that runs it also runs the next step. It keeps its step number, because
+// --step and stored links refer to those numbers.
+func (s *Script) configures(g stmtGroup) bool {
+	if s.byParagraph || g.isCaption() {
+		return false
+	}
+	switch s.stmts[g.stmt].Node.(type) {
+	case lang.Cluster, lang.Set, lang.Invariant, lang.Reset:
+		return g.to < len(s.stmts) && !isPause(s.stmts[g.to-1])
+	}
+	return false
+}
+
+// keyPressEnd returns the index after the statements that one key press runs, if it starts at statement i.
+func (s *Script) keyPressEnd(i int) int {
+	for i < len(s.stmts) {
+		g := s.groupAt(i)
+		i = g.to
+		if !s.joinsNext(g) && !s.configures(g) {
+			break
+		}
+	}
+	return i
+}
+
 // isTable reports whether st shows a table that is usually short.
 func isTable(st lang.Statement) bool {
 	switch st.Node.(type) {

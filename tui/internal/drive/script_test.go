@@ -27,7 +27,7 @@ func TestSteps(t *testing.T) {
 		"USE a\nAUTO ON\nBREAK votes.in\nBREAK CLEAR\nRUN\nGET a\nSAY A": "GET a 6|7 A",
 		"SAY A\nUSE a\nPAUSE\nPAUSE\nGET a\nRUN":                         "1 A|4 A|GET a 5 A|RUN 6 A",
 		"WAL\nLOCKS\nVERSIONS\nCHANGES\nWHENS\nNODES\nWAL\nSAY A":        "WAL 5|NODES 6|WAL 7|8 A",
-		"CLUSTER REPLICAS 3\nRAFT\nSAY A\nRAFT\nSAY\nSAY B":              "CLUSTER REPLICAS 3 1|RAFT 3 A|RAFT 4 A|6 B",
+		"CLUSTER REPLICAS 3\nPAUSE\nRAFT\nSAY A\nRAFT\nSAY\nSAY B":       "CLUSTER REPLICAS 3 2|RAFT 4 A|RAFT 5 A|7 B",
 		"SAY A\nPAUSE\nASK ANSWER x\nASK ANSWER y\nGET a":                "3 A|4 A|GET a 5 A",
 
 		"# title\n  # steps: paragraphs \r\nSAY A\nPUT a 1 # hidden \r\nGET a\nSAY\nSAY B\n \t\r\n# one\n -- two\nGET b\n# three\n" +

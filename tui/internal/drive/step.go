@@ -1,9 +1,12 @@
 package drive
 
 import (
+	"slices"
+
 	"conclave/engine/tooling"
 	"conclave/repl/lang"
 	"conclave/repl/result"
+	"conclave/repl/session"
 )
 
 // Next finishes the active statement, or else runs the script's next step. Without either, it runs
@@ -158,7 +161,15 @@ func (d *Driver) continuesAfter(g stmtGroup) bool {
 	if d.pausesAtErrors && d.errorAhead() != nil {
 		return false
 	}
-	return d.script.joinsNext(g) && d.failed == nil && !d.interrupted.Load()
+	// An error is worth a key press, as when an INVARIANT is violated from the start.
+	passesSetup := d.script.configures(g) && g.to != d.seekTarget && !d.stepHasError()
+	return (d.script.joinsNext(g) || passesSetup) && d.failed == nil && !d.interrupted.Load()
+}
+
+// stepHasError reports whether a statement of the latest step has failed.
+func (d *Driver) stepHasError() bool {
+	hasFailed := func(r *session.Result) bool { return r.Error != nil }
+	return slices.ContainsFunc(lastN(d.recentResults, d.numStepResults), hasFailed)
 }
 
 // runTo runs the EXPECTs and PAUSEs that remain in a group, up to index to.

@@ -52,6 +52,8 @@ type Scene struct {
 
 	// Alarms describe what is in doubt, blocked, damaged or failed, most severe first.
 	Alarms []Alarm
+	// QuestionAlarms has those of Alarms that stay on the screen while a question has no answer.
+	QuestionAlarms []Alarm
 }
 
 // Mode is the playback mode.
