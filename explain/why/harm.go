@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"conclave/engine/safety"
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
 	"conclave/explain/verdict"
+	"conclave/util/text/lazy"
 	"conclave/util/text/phrase"
 )
 
@@ -133,7 +135,6 @@ func (w *writer) decisiveOmissions() []*txntrace.Event {
 
 // describeHarmfulStep words an omission for the summary. Unlike omissionClause, it can stand without the other steps.
 func (w *writer) describeHarmfulStep(e *txntrace.Event) *clause {
-	node := txntrace.Actor{Node: e.Node}
 	source := w.namer.Short(w.harm.Source.ID)
 	for _, r := range w.harm.Source.Records {
 		if r.Omission == e && r.LeaderWithout != "" {
@@ -141,72 +142,45 @@ func (w *writer) describeHarmfulStep(e *txntrace.Event) *clause {
 				r.Range, source)
 		}
 	}
-	const lost = " was durable, and lost that record in a crash"
-	switch w.harm.Rule {
-	case safety.ForcedPrepare:
-		return says(node, "voted yes on %s before %s"+lost, source, w.term(view.RecordPrepared))
-	case safety.ForcedDecision:
-		return says(node, "announced the commit of %s before COMMIT"+lost, source)
-	case safety.ForcedCommit:
-		return says(node, "acknowledged %s before COMMITTED"+lost, source)
-	case safety.AllVotes:
-		return says(node, "committed %s without a vote from {whom}", source).to(txntrace.Actor{Node: e.Payload.Node})
-	case safety.AllAcks:
-		return says(node, "forgot %s without waiting for the ACKs", source)
-	case safety.WaitBeforeAbort:
-		return says(node, "aborted %s alone while in doubt", source)
-	case safety.WaitBeforeCommit:
-		return says(node, "committed %s alone while in doubt", source)
-	case safety.HeldLocks:
-		return says(node, "released the keys of %s before {it|they} knew the decision", source)
-	case safety.ConflictCheck:
-		return says(node, "let %s write %s, although %s had committed that key first", source, w.quote(e.Key()),
-			w.namer.Short(e.Payload.Other))
-	case safety.PrimaryFirst:
-		return says(node, "sent COMMIT to the secondaries of %s before the primary had committed", source)
-	case safety.ReadQuorum:
-		return says(node, "answered a read of %s without confirming that {it|they} still led", source)
-	}
-	return says(node, "committed %s before its timestamp had passed on every clock", source)
+	return w.clauseOfOmission(missingRules[w.harm.Rule].cause, e)
 }
 
 // omissionClause returns the step of an omission, or nil if the clause of its record has it.
 func (w *writer) omissionClause(e *txntrace.Event) *clause {
-	c := w.describeOmission(e)
-	if c != nil && w.harm != nil {
+	row := missingRules[e.Settings.Without]
+	if row.step == "" {
+		return nil
+	}
+	c := w.clauseOfOmission(row.step, e).as(row.importance)
+	c.isTimed = row.isTimed
+	if w.harm != nil {
 		c.importance = essential
 	}
 	return c
 }
 
-func (w *writer) describeOmission(e *txntrace.Event) *clause {
-	node := txntrace.Actor{Node: e.Node}
-	switch e.Settings.Without {
-	case safety.AllVotes:
-		return says(node, "went on without a vote from {whom}").to(txntrace.Actor{Node: e.Payload.Node}).as(essential).timed()
-	case safety.AllAcks:
-		return says(node, "did not wait for the ACKs")
-	case safety.WaitBeforeAbort:
-		return says(node, "could not learn the outcome, and aborted alone").as(essential).timed()
-	case safety.WaitBeforeCommit:
-		return says(node, "could not learn the outcome, and committed alone").as(essential).timed()
-	case safety.HeldLocks:
-		return says(node, "left {its|their} keys unlocked")
-	case safety.ConflictCheck:
-		return says(node, "ignored the newer version of %s, which %s wrote", w.quote(e.Key()), w.writerName(e.Payload.Other)).
-			as(essential)
-	case safety.PrimaryFirst:
-		return says(node, "did not commit the primary first")
-	case safety.ElectionRestriction:
-		return says(node, "voted for {whom}, whose log of %s was older", e.Payload.Group).
-			to(txntrace.Actor{Node: e.Payload.Node}).timed()
-	case safety.ReadQuorum:
-		return says(node, "answered a read without asking a quorum")
-	case safety.CommitWait:
-		return says(node, "skipped the commit wait")
+// clauseOfOmission fills a template of a missingRule with the facts of an omission.
+func (w *writer) clauseOfOmission(template string, e *txntrace.Event) *clause {
+	c := says(txntrace.Actor{Node: e.Node}, "")
+	if strings.Contains(template, "{whom}") {
+		c.to(txntrace.Actor{Node: e.Payload.Node})
 	}
-	return nil
+	values := map[string]string{
+		"$txn":      w.namer.Short(e.Txn),
+		"$other":    w.namer.Short(e.Payload.Other),
+		"$writer":   w.writerName(e.Payload.Other),
+		"$key":      w.quote(e.Key()),
+		"$range":    e.Payload.Group,
+		"$prepared": w.term(view.RecordPrepared),
+	}
+	c.template = placeholder().ReplaceAllStringFunc(template, func(name string) string {
+		c.args = append(c.args, values[name])
+		return "%s"
+	})
+	return c
 }
+
+var placeholder = lazy.Regexp(`\$[a-z]+`)
 
 // reasonOfOmission says that the transaction could commit only for want of a rule, or returns "".
 func (w *writer) reasonOfOmission() string {
@@ -218,36 +192,4 @@ func (w *writer) reasonOfOmission() string {
 		return "a blocked site commits without the rule wait-before-commit"
 	}
 	return ""
-}
-
-// refutedWithout has, for each rule that can be left out, the closing sentences that are false without it.
-var refutedWithout = map[safety.Rule][]*rule{
-	safety.ForcedPrepare:  {ruleUnvotedPeer, ruleInformedPeer, rulePrepared},
-	safety.ForcedDecision: {ruleRetransmission, ruleCoordinatorRecovery},
-	safety.AllVotes:       {ruleTwoPhase, ruleNoVote, ruleTimeout, ruleUnreachable, ruleUnvotedPeer},
-	safety.AllAcks:        {ruleRetransmission, ruleCoordinatorRecovery},
-	safety.WaitBeforeAbort: {
-		ruleBlocking, ruleRetransmission, ruleParticipantRecovery, rulePrepared,
-	},
-	safety.WaitBeforeCommit: {
-		ruleTwoPhase, ruleNoVote, ruleBlocking, rulePresumedAbort, ruleParticipantRecovery, ruleUnvotedPeer, rulePrepared,
-		ruleCoordinatorRecovery, ruleNoDirtyRead, ruleAtomicity,
-	},
-	safety.HeldLocks: {
-		ruleLocking, ruleFirstCommitter, ruleValidation, rulePhantom, ruleSnapshot, ruleReadCommitted, ruleConditionalWrite,
-		ruleWaitDie, ruleWoundWait,
-	},
-	safety.ConflictCheck: {
-		ruleFirstCommitter, ruleConditionalWrite, ruleSharedLockCheck, ruleVersionOrder, ruleSnapshotIsolation,
-	},
-	safety.PrimaryFirst:        {rulePrimary, ruleNoDirtyRead, ruleAtomicity},
-	safety.ElectionRestriction: {ruleQuorum, ruleAnchor},
-	safety.OneVote:             {ruleQuorum, ruleAnchor},
-	safety.ForcedVote:          {ruleQuorum, ruleAnchor},
-	safety.ForcedEntry:         {ruleQuorum, ruleAnchor},
-	safety.CommitQuorum:        {ruleQuorum, ruleAnchor, ruleNoQuorum},
-	safety.OwnTermCommit:       {ruleQuorum, ruleAnchor},
-	safety.ConsistencyCheck:    {ruleQuorum, ruleAnchor},
-	safety.ReadQuorum:          {ruleNoQuorumToRead, ruleSnapshot, ruleReadCommitted},
-	safety.CommitWait:          {ruleCommitWait},
 }

@@ -84,7 +84,9 @@ func (c configuration) selectRule(candidates ...*rule) *rule {
 }
 
 // refutes reports whether r is false because SET without has left out a rule.
-func (c configuration) refutes(r *rule) bool { return slices.Contains(refutedWithout[c.without], r) }
+func (c configuration) refutes(r *rule) bool {
+	return slices.Contains(missingRules[c.without].refutes, r)
+}
 
 func (p *premise) holdsIn(c configuration) bool {
 	isLevel := func(level engine.Isolation) bool { return level.String() == c.level }

@@ -18,31 +18,31 @@ import (
 // went.
 
 const (
-	ruleOfVoting = "A replica votes only for a log that is as up to date as its own: the last term decides, and then " +
+	ruleElectionRestriction = "A replica votes only for a log that is as up to date as its own: the last term decides, and then " +
 		"the length (election restriction)."
-	ruleOfElection = "A candidate wins a term with the votes of a majority, and each replica has one vote in a term."
-	ruleOfRepair   = "A follower discards the entries that conflict with its leader's, and takes the leader's (Log Matching)."
+	ruleMajorityVote = "A candidate wins a term with the votes of a majority, and each replica has one vote in a term."
+	ruleLogMatching   = "A follower discards the entries that conflict with its leader's, and takes the leader's (Log Matching)."
 )
 
 // OfRange returns the account of a Raft group. Only its Summary, the Text of its Steps, and its Rule are set.
 func OfRange(c *engine.Cluster, g *view.Raft) *Account {
-	a := &Account{Rule: ruleOfVoting}
+	a := &Account{Rule: ruleElectionRestriction}
 	forecast := rafttrace.ForecastOf(c, g)
 	election := rafttrace.Read(c.Trace(0), g)
 	var steps []string
 	if g.Leader == "" {
 		a.Summary = fmt.Sprintf("%s has no leader, and a candidate needs %d of %d votes.", g.Range, g.Quorum, g.Voters)
-		steps = append(DescribeCandidates(forecast), describeSureEntries(forecast)...)
+		steps = append(DescribeCandidates(forecast), describeGuaranteedEntries(forecast)...)
 		stale := describeStaleLeaders(g)
-		room := maxRangeWords - countNumberedWords(steps) - countWords(a.Summary+" "+a.Rule)
-		// The votes explain a violation or a stale leader, so they are then told at any length.
+		wordLimit := maxRangeWords - countNumberedWords(steps) - countWords(a.Summary+" "+a.Rule)
+		// The votes explain a violation or a stale leader, so they are then described at any length.
 		if g.Violations != nil || stale != nil {
-			room = math.MaxInt
+			wordLimit = math.MaxInt
 		}
-		steps = slices.Concat(steps, describePast(g, election, room), stale)
+		steps = slices.Concat(steps, describePastCampaigns(g, election, wordLimit), stale)
 	} else {
 		a.Summary = summaryOfLeader(g, election)
-		a.Rule = ruleOfSteps(election)
+		a.Rule = ruleOfElection(election)
 		steps = append(describeElection(election.Events), describeLostQuorum(g, forecast)...)
 	}
 	for _, v := range g.Violations {
@@ -97,7 +97,7 @@ func describeMissingVotes(c *rafttrace.Candidate) string {
 	return strings.Join(reasons, "; ")
 }
 
-func describeSureEntries(f rafttrace.Forecast) []string {
+func describeGuaranteedEntries(f rafttrace.Forecast) []string {
 	if f.SureIndex == 0 {
 		return nil
 	}
@@ -135,9 +135,9 @@ func countNumberedWords(steps []string) (n int) {
 	return n
 }
 
-// describePast tells the campaigns of a group that has no leader. If that takes room words or more, and the last
-// winner has served, it leaves the votes for that winner to DIAGRAM.
-func describePast(g *view.Raft, election *rafttrace.Election, room int) []string {
+// describePastCampaigns describes the campaigns of a group that has no leader. If that takes wordLimit words or more,
+// and the last winner has served, it leaves the votes for that winner to DIAGRAM.
+func describePastCampaigns(g *view.Raft, election *rafttrace.Election, wordLimit int) []string {
 	if !election.Has(rafttrace.Campaign) {
 		return nil
 	}
@@ -146,7 +146,7 @@ func describePast(g *view.Raft, election *rafttrace.Election, room int) []string
 	win := slices.IndexFunc(election.Events, func(e *rafttrace.Event) bool {
 		return e.Kind == rafttrace.Win && e.Term == election.Term
 	})
-	if countWords(prefix)+countNumberedWords(sentences) >= room && win >= 0 && election.Has(rafttrace.Serve) {
+	if countWords(prefix)+countNumberedWords(sentences) >= wordLimit && win >= 0 && election.Has(rafttrace.Serve) {
 		sentences = describeElection(election.Events[win:])
 		sentences[0] += " (DIAGRAM " + g.Range + " draws the votes)"
 	}
@@ -187,38 +187,38 @@ func describeLostQuorum(g *view.Raft, f rafttrace.Forecast) []string {
 	return []string{phrase.And(leaders) + " cannot reach a majority now. In the next election, " + phrase.And(winners)}
 }
 
-func ruleOfSteps(election *rafttrace.Election) string {
+func ruleOfElection(election *rafttrace.Election) string {
 	has := func(matches func(*rafttrace.Event) bool) bool { return slices.ContainsFunc(election.Events, matches) }
 	switch {
 	case has(func(e *rafttrace.Event) bool { return e.Discarded != nil }):
-		return ruleOfRepair
+		return ruleLogMatching
 	case has(func(e *rafttrace.Event) bool { return e.Refusal == view.ReasonStaleLog }):
-		return ruleOfVoting
+		return ruleElectionRestriction
 	case election.IsAppointed:
 		return ""
 	}
-	return ruleOfElection
+	return ruleMajorityVote
 }
 
 // describeElection returns a sentence for each event, after the time if that has changed.
 func describeElection(events []*rafttrace.Event) (sentences []string) {
-	isTold := map[*rafttrace.Event]bool{}
-	var toldTime int64
+	isDescribed := map[*rafttrace.Event]bool{}
+	var lastPrintedTime int64
 	for i, e := range events {
-		if isTold[e] {
+		if isDescribed[e] {
 			continue
 		}
 		nodes := []string{e.Node}
-		for _, alike := range eventsAlike(e, events[i+1:]) {
-			nodes = append(nodes, alike.Node)
-			isTold[alike] = true
+		for _, similar := range similarEvents(e, events[i+1:]) {
+			nodes = append(nodes, similar.Node)
+			isDescribed[similar] = true
 		}
 		text := describeEvent(e, nodes)
 		// The steps of one exchange of messages differ only by the latency.
 		startsExchange := e.Kind == rafttrace.Fault || e.Kind == rafttrace.Campaign || e.Kind == rafttrace.StepDown
-		if startsExchange && e.Source.Time != toldTime {
-			toldTime = e.Source.Time
-			text = "At " + phrase.Duration(time.Duration(toldTime)) + " " + text
+		if startsExchange && e.Source.Time != lastPrintedTime {
+			lastPrintedTime = e.Source.Time
+			text = "At " + phrase.Duration(time.Duration(lastPrintedTime)) + " " + text
 		} else if e.Node == "" {
 			text = strings.ToUpper(text[:1]) + text[1:]
 		}
@@ -227,28 +227,28 @@ func describeElection(events []*rafttrace.Event) (sentences []string) {
 	return sentences
 }
 
-// eventsAlike returns the events that share the sentence of e: the equal answers among the votes that follow it, or
+// similarEvents returns the events that share the sentence of e: the equal answers among the votes that follow it, or
 // the equal faults that directly follow it, before any replica has appended an entry.
-func eventsAlike(e *rafttrace.Event, later []*rafttrace.Event) (alike []*rafttrace.Event) {
+func similarEvents(e *rafttrace.Event, later []*rafttrace.Event) (similar []*rafttrace.Event) {
 	anyNode := []string{e.Node}
 	for _, next := range later {
 		isEqual := next.Kind == e.Kind && describeEvent(next, anyNode) == describeEvent(e, anyNode)
 		// A second vote in a term must stay after the sentence that announces it.
-		isAside := next.Kind == rafttrace.Omission && next.Source.Status() != safety.OneVote.String()
-		isAmongVotes := e.Kind == rafttrace.Vote && (next.Kind == rafttrace.Vote || isAside)
+		isOmissionOfVoter := next.Kind == rafttrace.Omission && next.Source.Status() != safety.OneVote.String()
+		isAmongVotes := e.Kind == rafttrace.Vote && (next.Kind == rafttrace.Vote || isOmissionOfVoter)
 		isSimultaneousFault := e.Kind == rafttrace.Fault && next.Source.Time == e.Source.Time &&
 			next.NumAppends == e.NumAppends
 		switch {
 		case isEqual && (isAmongVotes || isSimultaneousFault):
-			alike = append(alike, next)
+			similar = append(similar, next)
 		case !isAmongVotes:
-			return alike
+			return similar
 		}
 	}
-	return alike
+	return similar
 }
 
-// describeEvent words an event. nodes has its node, and those of the events that are alike.
+// describeEvent words an event. nodes has its node, and those of its similar events.
 func describeEvent(e *rafttrace.Event, nodes []string) string {
 	switch e.Kind {
 	case rafttrace.Fault:
@@ -278,21 +278,10 @@ func describeEvent(e *rafttrace.Event, nodes []string) string {
 		}
 		return fmt.Sprintf("%s committed its log up to #%d, and began to serve", e.Node, e.Last)
 	case rafttrace.Repair:
-		return describeRepair(e)
+		return describeLogReplication(e)
 	}
 	rule, _ := safety.Lookup(e.Source.Status())
-	return e.Node + " " + stepsWithout[rule]
-}
-
-// stepsWithout has what a replica does in place of each of Raft's rules.
-var stepsWithout = map[safety.Rule]string{
-	safety.ElectionRestriction: "accepted a candidate whose log was older than its own",
-	safety.OneVote:             "had already voted in that term, but voted again",
-	safety.ForcedVote:          "did not wait for its vote to be durable",
-	safety.ForcedEntry:         "counted an entry as stored before it was durable",
-	safety.CommitQuorum:        "committed an entry without waiting for a majority",
-	safety.OwnTermCommit:       "appended no no-op, and counted the replicas of older entries",
-	safety.ConsistencyCheck:    "accepted a message of its leader, although their logs did not match",
+	return e.Node + " " + missingRules[rule].cause
 }
 
 func describeGroupFault(v *engine.TraceView, nodes []string) string {
@@ -323,7 +312,7 @@ func describeCampaign(e *rafttrace.Event) string {
 	}
 	switch {
 	case e.Peer != "":
-		return fmt.Sprintf("%s handed over to %s, which %s", e.Peer, e.Node, request)
+		return fmt.Sprintf("%s transferred leadership to %s, which %s", e.Peer, e.Node, request)
 	case e.IsTimeout():
 		return e.Node + " timed out, and " + request
 	}
@@ -367,13 +356,13 @@ func describeArrival(e *rafttrace.Event, n int) string {
 	return ""
 }
 
-func describeRepair(e *rafttrace.Event) string {
-	taken := indexes(e.First, e.Last)
+func describeLogReplication(e *rafttrace.Event) string {
+	received := indexes(e.First, e.Last)
 	if e.IsSnapshot {
-		taken = fmt.Sprintf("a snapshot up to #%d", e.Last)
+		received = fmt.Sprintf("a snapshot up to #%d", e.Last)
 	}
 	if e.Discarded == nil {
-		return fmt.Sprintf("%s took %s from %s", e.Node, taken, e.Peer)
+		return fmt.Sprintf("%s took %s from %s", e.Node, received, e.Peer)
 	}
 	var terms []string
 	for _, entry := range e.Discarded {
@@ -382,5 +371,5 @@ func describeRepair(e *rafttrace.Event) string {
 	terms = slices.Compact(terms)
 	return fmt.Sprintf("%s discarded %s of %s %s, and took %s from %s", e.Node,
 		indexes(e.Discarded[0].Index, e.Discarded[len(e.Discarded)-1].Index), phrase.Form(len(terms), "term"),
-		phrase.And(terms), taken, e.Peer)
+		phrase.And(terms), received, e.Peer)
 }
