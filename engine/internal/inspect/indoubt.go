@@ -11,6 +11,7 @@ import (
 	"conclave/engine/internal/trace"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
+	"conclave/engine/safety"
 	"conclave/engine/view"
 )
 
@@ -23,6 +24,7 @@ import (
 func InDoubt(sched *scheduler.Scheduler) []view.InDoubt {
 	var views []view.InDoubt
 	logs := logCache{inDoubt: map[base.TxnID]bool{}, byNode: map[*node.Node]map[base.TxnID]loggedTxn{}}
+	logs.isCommitUnforced = sched.World.Shared.Settings.UnforcingRule() == safety.ForcedDecision
 	for _, n := range sched.World.Nodes[1:] {
 		for _, id := range n.InDoubtIDs() {
 			logs.inDoubt[id] = true
@@ -115,6 +117,9 @@ func preparedSince(sched *scheduler.Scheduler, n *node.Node) map[base.TxnID]int6
 type logCache struct {
 	inDoubt map[base.TxnID]bool
 	byNode  map[*node.Node]map[base.TxnID]loggedTxn
+	// isCommitUnforced is true without the rule forced-decision. A crash then loses a COMMIT
+	// record that its coordinator took for durable.
+	isCommitUnforced bool
 }
 
 // loggedTxn is what one node knows of one transaction.
@@ -149,7 +154,7 @@ func (c logCache) load(n *node.Node) map[base.TxnID]loggedTxn {
 	for _, id := range n.PreparedOrphans(losesTail) {
 		all[id] = loggedTxn{open: true}
 	}
-	for _, id := range n.CommittedTxns(losesTail) {
+	for _, id := range n.CommittedTxns(losesTail || c.isCommitUnforced) {
 		all[id] = loggedTxn{isCommitted: true}
 	}
 	scheduler.LogOf(n).Entries(1, func(e wal.Entry) bool {
