@@ -16,11 +16,13 @@ import (
 // CausesOf returns the direct causes of an event, the most decisive first.
 func (t *Txn) CausesOf(e *Event) []*Event {
 	if !e.hasCauses {
-		e.causes = filter(t.findCauses(e), func(cause *Event) bool { return cause != nil })
+		e.causes = filter(t.findCauses(e), isNotNil)
 		e.hasCauses = true
 	}
 	return e.causes
 }
+
+func isNotNil(e *Event) bool { return e != nil }
 
 func (t *Txn) findCauses(e *Event) []*Event {
 	switch e.Type {
@@ -91,8 +93,8 @@ func (t *Txn) causesOfOther(e *Event) []*Event {
 	case engine.TraceBlocked:
 		return t.whyBlocked(e)
 	case engine.TraceOmission:
-		if e.isLoneDecision() {
-			return t.whyBlocked(e)
+		if e.IsLoneDecision() {
+			return addFailure(t.WhyUninformed(t.ByRange[e.Payload.Group], e.Seq), filter(t.whyBlocked(e), isNotNil)...)
 		}
 		if input := e.trigger; t.Omits(safety.AllVotes) && input != nil && t.canCauseFailure(input, "") {
 			return []*Event{input}
@@ -130,11 +132,19 @@ func (t *Txn) otherWaits(deadlock *Event) (waits []*Event) {
 }
 
 // causesOfTermination returns why a participant goes on without its coordinator at an event: its latest inquiry,
-// and the coordinator's crash if that came after the inquiry.
+// and the coordinator's later crash or the delay that has kept the answer away.
 func (t *Txn) causesOfTermination(e *Event) []*Event {
 	inquiry := t.lastInquiry(e.Node, e.Seq)
 	if crash := t.coordinatorCrashBefore(e.Seq); crash != nil && inquiry.isBetween(0, crash.Event.Seq) {
 		return []*Event{inquiry, crash.Event}
+	}
+	// A coordinator that is up would have answered in time, but for a delay.
+	if inquiry != nil && t.coordinatorCrashBefore(e.Seq) == nil {
+		for _, m := range []*Message{inquiry.Msg, inquiry.Msg.Reply} {
+			if m != nil && m.Failure == nil && m.Sent.Seq < e.Seq && !m.Delivered.isBetween(0, e.Seq) {
+				return []*Event{inquiry, m.failureBefore(e.Seq)}
+			}
+		}
 	}
 	return []*Event{inquiry}
 }
@@ -214,6 +224,9 @@ func (t *Txn) refusals(since uint64, e *Event, reason string) []*Event {
 	first := cmp.Or(findFirst(inputs, isNo), findFirst(inputs, isCause))
 	if first == nil {
 		return nil
+	}
+	if t.Omits(safety.AllVotes) { // a missing vote counts as yes
+		return []*Event{first}
 	}
 	return append([]*Event{first}, filter(inputs, func(input *Event) bool {
 		return input != first && t.canCauseFailure(input, view.ReasonTimeout) && input.EventKind() == engine.TraceTimeout
@@ -355,7 +368,7 @@ func (t *Txn) causesOfRecord(r *Record) []*Event {
 		return []*Event{t.Last(r.Seq, (*Event).isRollback)}
 	case r.By.Range == "": // another record of the coordinator
 		return t.repliesBefore(r.Event)
-	case r.IsLoneDecision():
+	case r.IsDecidedAlone():
 		return []*Event{r.trigger}
 	case r.Backup != nil:
 		return append([]*Event{r.Backup}, t.whyPrecommitUnseen(r)...)

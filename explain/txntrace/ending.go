@@ -278,15 +278,15 @@ func (t *Txn) lacksWrites(p *Participant, end *Ending) bool {
 	case t.Protocol != protocol.None:
 		return (end.Abort != nil && end.Commit == nil) || t.hasMissedCommit(p, end)
 	case p.Learned != nil: // its record may yet become durable, or may have survived a crash
-		return !p.Learned.Record.IsCommit() || t.isMissingOnDisk(p.Learned.Record)
+		return !p.Learned.Record.IsCommit() || t.IsMissingOnDisk(p.Learned.Record)
 	}
 	hasStoppedAsking := t.isAbandoned() || t.Coordinator.Abort != nil
 	return p.HasRejected() || (hasStoppedAsking && !t.MayHandleRequest(p))
 }
 
-// isMissingOnDisk reports whether the log of a crashed node lacks an unsynced record. The trace shows that only
+// IsMissingOnDisk reports whether the log of a crashed node lacks an unsynced record. The trace shows that only
 // once the node restarts, so it returns false without a cluster.
-func (t *Txn) isMissingOnDisk(r *Record) bool {
+func (t *Txn) IsMissingOnDisk(r *Record) bool {
 	if t.Cluster == nil || !r.WasUnsynced {
 		return false
 	}

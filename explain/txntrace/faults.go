@@ -188,6 +188,12 @@ func (t *Txn) HasReportedCommit() bool {
 	return answer != nil && answer.ReplyType() == view.ReplyCommitted
 }
 
+// HasReportedAbort reports whether the client has been told that the transaction is aborted.
+func (t *Txn) HasReportedAbort() bool {
+	answer := t.Coordinator.LastAnswer
+	return answer != nil && (answer.ReplyType() == view.ReplyAborted || answer.ReplyType() == view.ReplyRolledBack)
+}
+
 // loseLocks notes that an event has taken the transaction's locks on a node, if it had any.
 func (t *Txn) loseLocks(node string, cause *Event) {
 	n := t.node(node)

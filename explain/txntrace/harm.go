@@ -29,6 +29,7 @@ const (
 	KeptWrites                   // it has aborted, but has committed on a participant
 	UnbackedCommit               // it has committed, but no decision can tell that to a participant in doubt
 	InAnomaly                    // it is part of an anomaly that its isolation level forbids
+	DoomedWrites                 // see ImpendingHarm
 )
 
 // Harm returns the damage that the missing rule has done to the transaction, or nil.
@@ -39,6 +40,20 @@ func (t *Txn) Harm() *Harm {
 	t.isHarmCached = true
 	return t.harm
 }
+
+// ImpendingHarm returns the damage that follows once the coordinator has synced the COMMIT record that it has
+// appended, or nil. A crash of the coordinator can still prevent that damage, so Harm does not report it.
+func (t *Txn) ImpendingHarm() *Harm {
+	decision := t.LastRecord(view.RecordCommit)
+	omissions := t.harmfulOmissions()
+	if t.Ending.State != Committing || decision == nil || omissions == nil || len(t.DoomedWriters()) == 0 {
+		return nil
+	}
+	return &Harm{Rule: t.Settings.Without, Damage: DoomedWrites, Source: t, Omissions: omissions}
+}
+
+// DoomedWriters returns the participants with writes that are not prepared, and can no longer prepare.
+func (t *Txn) DoomedWriters() []*Participant { return filter(Writers(t.Voters()), t.cannotPrepare) }
 
 func (t *Txn) findHarm() *Harm {
 	h := &Harm{Rule: t.Settings.Without, Source: t, Omissions: t.harmfulOmissions()}

@@ -66,7 +66,7 @@ func (t *Txn) Unaware() []*Participant {
 	return filter(t.Ending.Uninformed, func(p *Participant) bool {
 		return !slices.ContainsFunc(t.RecordsOn(p.Node), func(r *Record) bool {
 			isOutcome := (r.IsOutcome() || r.RecordType() == view.RecordAbort) && !r.IsHeuristic
-			return isOutcome && !r.IsEntry() && r.Corruption == nil && !t.isMissingOnDisk(r)
+			return isOutcome && !r.IsEntry() && r.Corruption == nil && !t.IsMissingOnDisk(r)
 		})
 	})
 }

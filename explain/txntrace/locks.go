@@ -60,6 +60,20 @@ func (t *Txn) EndOfWait(wait *Event) WaitEnd {
 	return WaitPending
 }
 
+// FormerWaiters returns the transactions of a deadlock's cycle whose waits had ended before the victim was aborted.
+// The deadlock was a phantom if there are any: its probes had left those transactions by then.
+func (t *Txn) FormerWaiters(deadlock *Event) []uint64 {
+	return filter(view.Items(deadlock.Payload.Path), func(txn uint64) bool {
+		other := t.Related(txn)
+		wait := other.LastOfKind(deadlock.Seq, engine.TraceWait)
+		if txn == t.ID || wait == nil {
+			return false
+		}
+		hasReply := other.LastOfKind(deadlock.Seq, engine.TraceReply).isBetween(wait.Seq, deadlock.Seq)
+		return hasReply || other.Coordinator.Abort.isBetween(0, deadlock.Seq)
+	})
+}
+
 // skipsLocked reports whether an event, which may be nil, is a statement with SKIP LOCKED.
 func (e *Event) skipsLocked() bool { return e != nil && hasLockOption(e.TraceView, "SKIP LOCKED") }
 

@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/protocol"
+	"conclave/engine/safety"
 	"conclave/engine/view"
 )
 
@@ -39,10 +40,16 @@ func (t *Txn) Obstacles(rng string, since, until uint64, concerns func(*Message)
 	if noQuorum := t.noQuorum(rng, until); noQuorum != nil {
 		return append([]*Event{noQuorum}, found...)
 	}
-	if len(found) == 0 {
-		return ofRaft
+	if len(found) > 0 || len(ofRaft) == 0 {
+		return found
 	}
-	return found
+	// A follower that is down has left the quorum to the replicas whose messages have failed.
+	for _, f := range t.Faults {
+		if f.Kind == FaultCrash && f.isActiveAt(until) && slices.Contains(t.replicas[rng], f.Event.Node) {
+			ofRaft = append(ofRaft, f.Event)
+		}
+	}
+	return ofRaft
 }
 
 // addFailure appends the consequences of faults, except where the list has one of that fault.
@@ -137,6 +144,12 @@ func (t *Txn) whyUnanswered(request *Message, until uint64) []*Event {
 		}
 		found = filter(found, func(e *Event) bool { return e.Type != EventFault || !end.isBetween(0, e.Seq) })
 	}
+	sufficient := filter(found, func(e *Event) bool { return t.sufficesAlone(e, request, until) })
+	if len(sufficient) > 0 {
+		// With replicas, a fault may have moved the leader to the link that another fault has hit.
+		isReplicated := len(t.replicas[request.To.Range]) > 1
+		return filter(found, func(e *Event) bool { return slices.Contains(sufficient, e) || (isReplicated && !e.IsDelay()) })
+	}
 	if len(found) == 0 { // the request may have waited for a lock, and the notice of that was lost
 		isNotice := func(m *Message) bool { return m.Is(view.MsgWaiting) }
 		found = t.Obstacles(request.To.Range, request.First().Sent.Seq, until, isNotice)
@@ -146,6 +159,41 @@ func (t *Txn) whyUnanswered(request *Message, until uint64) []*Event {
 	}
 	return found
 }
+
+// sufficesAlone reports whether an obstacle would have kept the reply to a request away until a sequence number
+// without the other obstacles. A delay of 30ms does not explain a timeout of 1s, for example, and neither does a DROP
+// that has lost only the first of ten transmissions.
+func (t *Txn) sufficesAlone(obstacle *Event, request *Message, until uint64) bool {
+	f := obstacle.Fault
+	first := request.First()
+	transmissions := filter(t.Messages, func(m *Message) bool {
+		return m.route() == first.route() && m.Sent.Seq >= first.Sent.Seq && m.Sent.Seq < until
+	})
+	switch {
+	case obstacle.Type == EventNoQuorum:
+		return true
+	case f.Kind == FaultDelay:
+		now := findLast(t.Events, func(e *Event) bool { return e.Seq <= until }).Time
+		return first.Sent.Time+int64(f.Event.Payload.Link.Delay) >= now
+	case f.Kind == FaultDrop:
+		// The latest transmission may still be in flight.
+		recent := first
+		if n := len(transmissions); n > 1 {
+			recent = transmissions[n-2]
+		}
+		return slices.ContainsFunc(t.Messages, func(m *Message) bool {
+			return m.Failure.isBetween(recent.Sent.Seq, until) && m.Failure.Fault == f
+		})
+	}
+	// A crash or a partition stops no reply that was sent before it.
+	hasReplied := slices.ContainsFunc(transmissions, func(m *Message) bool {
+		return m.Reply != nil && m.Reply.Sent.Seq < f.Event.Seq
+	})
+	return f.isActiveAt(until) && !hasReplied
+}
+
+// IsDelay reports whether the event is a DELAY, or its effect on a message.
+func (e *Event) IsDelay() bool { return e.Fault != nil && e.Fault.Kind == FaultDelay }
 
 // whyUnrouted returns the obstacles to the coordinator's lookups in the directory, between two sequence numbers.
 func (t *Txn) whyUnrouted(since, until uint64) []*Event {
@@ -233,19 +281,27 @@ func (t *Txn) WhyUninformed(p *Participant, until uint64) (found []*Event) {
 // peerCrashes returns, if the coordinator has abandoned the transaction, the crashes before a sequence
 // number of the participants that are still down, and could otherwise tell their peers the outcome.
 func (t *Txn) peerCrashes(until uint64) (crashes []*Event) {
-	if !t.isAbandoned() {
+	// Under Percolator, a participant asks only once another transaction needs its key.
+	isNeverAsked := t.Protocol.Describe().ResolvesLazily && !slices.ContainsFunc(t.Messages, (*Message).IsInquiry)
+	if !t.isAbandoned() || (isNeverAsked && t.coordinatorCrashBefore(until) != nil) {
 		return nil
 	}
 	for _, peer := range t.Voters() {
 		crash := t.node(peer.Node).crash
 		isDown := crash != nil && crash.Event.Seq < until
-		isAsked := !t.Protocol.Describe().UsesAnchor || peer == t.Anchor
+		isAsked := t.asksPeers() || peer == t.Anchor
 		couldAnswer := isAsked && !peer.IsInDoubt()
 		if isDown && couldAnswer && len(t.replicas[peer.Range]) < 2 { // no other replica answers for it
 			crashes = append(crashes, crash.Event)
 		}
 	}
 	return crashes
+}
+
+// asksPeers reports whether a participant in doubt turns to all other participants.
+func (t *Txn) asksPeers() bool {
+	descriptor := t.Protocol.Describe()
+	return descriptor.CanTerminate || (!descriptor.UsesAnchor && !t.Settings.NoPeerInquiry)
 }
 
 // WhyUndecided returns the obstacles to the coordinator's requests that have no reply by a sequence
@@ -271,6 +327,8 @@ func (t *Txn) FailedRequests(until uint64) (found []*Event) {
 		isReplicated := len(t.replicas[p.Range]) > 1
 		switch {
 		case p.Request == nil, t.Protocol == protocol.None && t.OutcomeOn(p) == Committed:
+		case p.HasRejected() && p.Vote.Seq < until && p.Vote.Msg.Request.Is(view.MsgWithdraw):
+			found = append(append(found, t.whyUnanswered(p.Request, p.Vote.Seq)...), p.Vote)
 		case p.HasRejected() && p.Vote.Seq < until:
 			found = append(found, p.Vote)
 		case p.Vote != nil && p.Vote.Seq < until:
@@ -351,7 +409,7 @@ func (t *Txn) IsPrecommitted(rng string, before uint64) bool {
 func (t *Txn) WhyAllUninformed() (causes []*Event) {
 	end := t.Ending
 	for _, p := range end.Uninformed {
-		causes = append(causes, t.WhyUninformed(p, Now)...)
+		causes = append(causes, t.whyStillUninformed(p)...)
 	}
 	// A fault that is over does not explain why the participants are still waiting.
 	// But under some protocols, a coordinator that has restarted cannot decide, and neither can a participant.
@@ -367,11 +425,14 @@ func (t *Txn) WhyAllUninformed() (causes []*Event) {
 	}
 	// While the only node with the decision is down, it does not matter that one in doubt is down too.
 	needsCoordinator := !descriptor.CanTerminate && !descriptor.UsesAnchor && end.State == InDoubt
-	if needsCoordinator && t.IsDown(t.Coordinator.Node) {
+	if needsCoordinator && t.IsDown(t.Coordinator.Node) && !t.canEndDoubtWithoutCoordinator() {
 		causes = slices.DeleteFunc(causes, func(e *Event) bool {
 			isItsCrash := func(p *Participant) bool { return e.Fault != nil && e.Fault == t.node(p.Node).crash }
 			return e.Fault != t.Coordinator.Crash && slices.ContainsFunc(end.Uninformed, isItsCrash)
 		})
+	}
+	if needsCoordinator && t.IsDown(t.Coordinator.Node) && t.loggedDecision() == nil {
+		causes = slices.DeleteFunc(causes, t.hasKeptPeerUnprepared)
 	}
 	if !descriptor.CanTerminate && !descriptor.UsesAnchor {
 		causes = slices.DeleteFunc(causes, t.isOfFutileInquiry)
@@ -382,8 +443,39 @@ func (t *Txn) WhyAllUninformed() (causes []*Event) {
 	return causes
 }
 
+// whyStillUninformed is WhyUninformed at present. Of a participant that has crashed, it leaves out the delays, and
+// every other fault if the participant had the outcome before, or was down before the transaction was decided.
+func (t *Txn) whyStillUninformed(p *Participant) []*Event {
+	causes := t.WhyUninformed(p, Now)
+	crash := t.node(p.Node).crash
+	switch {
+	case crash == nil, p.Prepared.IsEntry(), !slices.ContainsFunc(causes, func(e *Event) bool { return e.Fault == crash }):
+		return causes
+	case t.HasForgotten(p), t.Ending.State == Committed && crash.Event.Seq < t.Ending.Commit.Seq:
+		return []*Event{crash.Event}
+	}
+	return slices.DeleteFunc(causes, (*Event).IsDelay)
+}
+
+// hasKeptPeerUnprepared reports whether the fault of an event has kept a participant from preparing on its request.
+// Without that fault, the participant would be in doubt too, and could not tell its peers the outcome either.
+func (t *Txn) hasKeptPeerUnprepared(e *Event) bool {
+	return e.Fault != t.Coordinator.Crash && slices.ContainsFunc(t.Voters(), func(p *Participant) bool {
+		isOfFault := func(obstacle *Event) bool { return obstacle.Fault != nil && obstacle.Fault == e.Fault }
+		return slices.ContainsFunc(t.whyUnprepared(p, Now), isOfFault)
+	})
+}
+
+// canEndDoubtWithoutCoordinator reports whether a running participant could get an outcome from a peer that is not in
+// doubt, or would decide alone.
+func (t *Txn) canEndDoubtWithoutCoordinator() bool {
+	canAnswer := func(p *Participant) bool { return !p.IsInDoubt() && !t.IsDown(p.Node) }
+	decidesAlone := t.Omits(safety.WaitBeforeAbort) || t.Omits(safety.WaitBeforeCommit)
+	return decidesAlone || (t.asksPeers() && slices.ContainsFunc(t.Voters(), canAnswer))
+}
+
 // isOfFutileInquiry reports whether an event is the loss or delay of a message that could have told
-// nothing: one between two participants in doubt, or an inquiry to a node that is down.
+// nothing: one between two participants in doubt, or an inquiry to or from a node that is down.
 func (t *Txn) isOfFutileInquiry(e *Event) bool {
 	isInDoubt := func(a Actor) bool { return a.Range != "" && t.ByRange[a.Range].IsInDoubt() }
 	isOfNetwork := e.Type == EventFailure && e.Fault.Kind != FaultCrash && !e.Msg.IsRaft
@@ -392,5 +484,6 @@ func (t *Txn) isOfFutileInquiry(e *Event) bool {
 	}
 	m := e.Msg
 	asksForOutcome := m.IsInquiry() || m.Is(view.MsgWithdraw)
-	return (isInDoubt(m.From) && isInDoubt(m.To)) || (asksForOutcome && t.IsDown(m.To.Node))
+	isEitherDown := t.IsDown(m.To.Node) || t.IsDown(m.From.Node)
+	return (isInDoubt(m.From) && isInDoubt(m.To)) || (asksForOutcome && isEitherDown)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/engine/protocol"
 	"conclave/engine/safety"
 	"conclave/engine/view"
 )
@@ -20,8 +21,8 @@ func (t *Txn) Omits(r safety.Rule) bool {
 // IsOmission reports whether the event is a step that the missing rule has changed. e may be nil.
 func (e *Event) IsOmission() bool { return e != nil && e.EventKind() == engine.TraceOmission }
 
-// isLoneDecision reports whether the event is that of a blocked participant which decides alone.
-func (e *Event) isLoneDecision() bool {
+// IsLoneDecision reports whether the event is that of a blocked participant which decides alone.
+func (e *Event) IsLoneDecision() bool {
 	return e.IsOmission() && (e.Settings.Without == safety.WaitBeforeAbort || e.Settings.Without == safety.WaitBeforeCommit)
 }
 
@@ -35,7 +36,7 @@ func (t *Txn) readOmission(e *Event) {
 			r.Omission = e
 			r.becomeDurable(e.TraceView)
 		}
-	case e.isLoneDecision():
+	case e.IsLoneDecision():
 		t.node(e.Node).lastInput = e
 		if e.Settings.Without == safety.WaitBeforeAbort { // a record may follow, and then takes its place
 			t.participant(e.Payload.Group).learn(e)
@@ -119,8 +120,13 @@ func (r *Record) isLostToOmission() bool { return r.Omission != nil && r.IsLost 
 
 // hasMissedCommit reports whether the coordinator has committed without a participant that can no longer prepare.
 func (t *Txn) hasMissedCommit(p *Participant, end *Ending) bool {
+	return t.Omissions != nil && end.Commit != nil && t.cannotPrepare(p)
+}
+
+// cannotPrepare reports whether a participant has no PREPARED record, and no request for which it could log one.
+func (t *Txn) cannotPrepare(p *Participant) bool {
 	isPrepared := p.Prepared != nil && !p.Prepared.IsLost
-	return t.Omissions != nil && end.Commit != nil && !isPrepared && !t.MayHandleRequest(p)
+	return !isPrepared && !t.MayHandleRequest(p)
 }
 
 // hasUnbackedCommit reports whether the transaction has committed somewhere, while a fault keeps a participant in
@@ -129,7 +135,9 @@ func (t *Txn) hasUnbackedCommit() bool {
 	if t.Ending.Commit == nil || t.Protocol.Describe().CanTerminate {
 		return false
 	}
-	hasDecision := t.LastRecord(view.RecordCommit) != nil && t.LastRecord(view.RecordEnd) == nil
+	// A coordinator forgets its decision at END, whereas Percolator's primary keeps its committed version.
+	isForgotten := t.LastRecord(view.RecordEnd) != nil && t.Protocol != protocol.Percolator
+	hasDecision := t.LastRecord(view.RecordCommit) != nil && !isForgotten
 	return !hasDecision && slices.ContainsFunc(t.Ending.Uninformed, func(p *Participant) bool {
 		return len(t.WhyUninformed(p, Now)) > 0
 	})
@@ -160,7 +168,7 @@ func (t *Txn) NodesOfKey(key string) (nodes []string) {
 	return nodes
 }
 
-// IsLoneDecision reports whether the record is the outcome that a blocked participant has decided alone.
-func (r *Record) IsLoneDecision() bool {
-	return r.IsOutcome() && !r.IsHeuristic && r.trigger.isLoneDecision() && r.trigger.Payload.Group == r.Range
+// IsDecidedAlone reports whether the record is the outcome that a blocked participant has decided alone.
+func (r *Record) IsDecidedAlone() bool {
+	return r.IsOutcome() && !r.IsHeuristic && r.trigger.IsLoneDecision() && r.trigger.Payload.Group == r.Range
 }

@@ -2,6 +2,7 @@ package txntrace
 
 import (
 	"cmp"
+	"slices"
 
 	"conclave/engine"
 	"conclave/engine/view"
@@ -204,6 +205,15 @@ func (t *Txn) HasOwnDecision() bool {
 // IsResumed reports whether a coordinator has crashed, and must finish from its log. Its steps up to END
 // then belong to the account, although the participants may know the outcome.
 func (t *Txn) IsResumed() bool { return t.Coordinator.Crash != nil && t.HasOwnDecision() }
+
+// FollowsRecovery reports whether an event of a node comes after a restart that has made the coordinator resend its
+// decision: that of the coordinator or, if the event is a participant's, that of its own node.
+func (t *Txn) FollowsRecovery(e *Event) bool {
+	return t.HasOwnDecision() && slices.ContainsFunc(t.Faults, func(f *Fault) bool {
+		concernsEvent := f.Event.Node == e.Node || f.losesTxn || e.Node == t.Coordinator.Node
+		return f.Kind == FaultCrash && f.HasEffect && concernsEvent && f.End.isBetween(0, e.Seq)
+	})
+}
 
 // RecordAt returns the record that an event appends, on a leader or on a follower, or nil.
 func (t *Txn) RecordAt(seq uint64) *Record {

@@ -106,7 +106,7 @@ func newWriter(t *txntrace.Txn, names txnname.Namer) *writer {
 
 func (w *writer) accountWithoutSteps() *Account {
 	t := w.Txn
-	w.harm = t.Harm()
+	w.harm = cmp.Or(t.Harm(), t.ImpendingHarm())
 	w.anomaly = t.Anomaly()
 	w.lineage = t.Lineage()
 	closing := cmp.Or(w.rule(), &rule{})
@@ -121,7 +121,7 @@ func (w *writer) accountWithoutSteps() *Account {
 		cost:         w.describeCost(t.Cost()),
 		IsRolledBack: w.isRolledBack(),
 		hasAnomaly:   w.anomaly != nil,
-		IsHarmed:     w.harm != nil,
+		IsHarmed:     t.Harm() != nil,
 	}
 	a.Read = w.read
 	return a
@@ -168,16 +168,18 @@ func (w *writer) describeCost(cost txntrace.Cost) string {
 func countWords(text string) int { return len(strings.Fields(text)) }
 
 // PartialCommit says where a split transaction has its writes, as in "partial commit: committed on n2, but its
-// writes on n3 are missing". It returns "" for any other.
+// writes on n3 are missing". It begins with the SplitKind, which may also be "lost commit" or "split decision". It
+// returns "" for any other transaction.
 func PartialCommit(t *txntrace.Txn) string {
-	if !t.HasBegun || t.Ending.State != txntrace.Split {
+	kind := t.SplitKind()
+	if kind == txntrace.NotSplit {
 		return ""
 	}
 	w := &writer{Txn: t}
-	text := "partial commit: committed" + w.onNodes(t.Ending.Committed)
+	text := kind.String() + ": committed" + w.onNodes(t.Ending.Committed)
 	switch {
-	case t.Harm() != nil && t.Harm().Damage == txntrace.KeptWrites:
-		return "partial commit: aborted, but committed" + w.onNodes(t.Ending.Committed)
+	case t.Harm() != nil && t.Harm().Damage == txntrace.KeptWrites && !w.hasCommittedEverywhere():
+		return kind.String() + ": aborted, but committed" + w.onNodes(t.Ending.Committed)
 	case len(t.Ending.Lacking) > 0:
 		return text + ", but its writes" + w.onNodes(t.Ending.Lacking) + " are missing"
 	case len(t.Ending.Committed) == len(t.Voters()):

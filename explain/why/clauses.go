@@ -116,7 +116,10 @@ func (w *writer) clauses() (list []*clause) {
 		isFaultOrElection := e.Fault != nil || e.Type == txntrace.EventNewLeader
 		isRepeat := e.Type == txntrace.EventDuplicate || (e.Type == txntrace.EventSend && e.Msg.IsRepeatedDecision())
 		isNeverEpilogue := isFaultOrElection || isRepeat || e.EventKind() == engine.TraceReply
-		if e.Seq > settledAt && !isNeverEpilogue && w.harm == nil {
+		isOfLastPhase := e.Msg.Is(view.MsgAck) || e.RecordType() == view.RecordEnd
+		if isOfLastPhase && c.importance == epilogue && w.FollowsRecovery(e) {
+			c.importance = detail
+		} else if e.Seq > settledAt && !isNeverEpilogue && w.harm == nil {
 			c.importance = epilogue
 		}
 		c.sources = []*txntrace.Event{e}

@@ -55,6 +55,9 @@ func (w *writer) describeHolders(wait *txntrace.Event) string {
 
 // deadlockClause returns the clause of a victim. It follows the latest wait of the cycle, if the lineage has them all.
 func (w *writer) deadlockClause(e *txntrace.Event) *clause {
+	if former := w.FormerWaiters(e); len(former) > 0 {
+		return sentence("%s stopped waiting while the probes were in flight, but %s was still the victim", w.namesOf(former), w.txnName())
+	}
 	if len(w.CausesOf(e)) < len(view.Items(e.Payload.Path)) {
 		return sentence("that wait was part of the cycle, and %s was the victim", w.txnName())
 	}

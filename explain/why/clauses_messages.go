@@ -24,6 +24,8 @@ func (w *writer) sendClause(m *txntrace.Message) *clause {
 		return says(m.From, "answered that {it|they} had committed")
 	case m.Is(view.MsgValidateReply):
 		return says(m.From, "confirmed them")
+	case m.Is(view.MsgAck) && m.Request.Is(view.MsgCommit) && m.Previous == nil && w.hasNoRecord(m.From):
+		return says(m.From, "had no record of %s, so {it|they} acknowledged without committing", w.txnName()).as(milestone)
 	case m.Is(view.MsgAck, view.MsgPrecommitAck) && m.Previous == nil:
 		return says(m.From, "acknowledged").as(epilogue)
 	case m.Is(view.MsgAck):
@@ -38,6 +40,14 @@ func (w *writer) sendClause(m *txntrace.Message) *clause {
 		return w.requestClause(m)
 	}
 	return nil
+}
+
+// hasNoRecord reports whether a participant has lost its PREPARED record, or has never had one, and has logged nothing else.
+func (w *writer) hasNoRecord(a txntrace.Actor) bool {
+	return !slices.ContainsFunc(w.Records, func(r *txntrace.Record) bool {
+		isLostPrepared := r.RecordType() == view.RecordPrepared && r.IsLost
+		return r.Range == a.Range && !isLostPrepared
+	})
 }
 
 // ownRange names a participant that its own node asks.

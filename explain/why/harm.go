@@ -21,15 +21,19 @@ import (
 const lessonOfMissingRules = "without"
 
 // ruleOfHarm returns the closing sentence of a harm.
-func ruleOfHarm(missing safety.Rule) *rule {
-	return &rule{text: missing.Describe().Purpose, lesson: lessonOfMissingRules}
+func (w *writer) ruleOfHarm(missing safety.Rule) *rule {
+	text := missing.Describe().Purpose
+	if slices.ContainsFunc(w.Voters(), lacksYesVote) {
+		text = cmp.Or(missingRules[missing].purposeWithoutYesVote, text)
+	}
+	return &rule{text: text, lesson: lessonOfMissingRules}
 }
 
 // summaryOfHarm returns a sentence such as "T1 committed, but its writes on P are lost, because the rule
 // forced-prepare is left out: P voted yes before PREPARED was durable, and lost that record in a crash."
 func (w *writer) summaryOfHarm() string {
-	return fmt.Sprintf("%s %s, because the rule %s is left out: %s.", w.fullName, w.describeDamage(), w.harm.Rule,
-		w.render(w.causeOfHarm()))
+	return fmt.Sprintf("%s %s%s, because the rule %s is left out: %s.", w.fullName, w.describeDamage(), w.noteOnLostCommit(),
+		w.harm.Rule, w.render(w.causeOfHarm()))
 }
 
 // describeDamage returns the predicate of the transaction that says what is wrong.
@@ -38,11 +42,13 @@ func (w *writer) describeDamage() string {
 	kept := txntrace.Writers(end.Committed)
 	damage := w.harm.Damage
 	switch {
+	case damage == txntrace.DoomedWrites:
+		return "is about to commit without its writes" + w.onNodes(w.DoomedWriters())
 	case damage == txntrace.LostWrites && len(end.Lacking) > 0:
 		return "committed, but its writes" + w.placeOfWrites(end.Lacking) + " are lost"
 	case damage == txntrace.LostWrites && len(end.Aborted) > 0:
 		return "committed, but aborted" + w.onNodes(end.Aborted) + ", where it had no writes"
-	case damage == txntrace.LostWrites:
+	case damage == txntrace.LostWrites, damage == txntrace.KeptWrites && w.hasCommittedEverywhere():
 		return "committed" + w.onNodes(end.Committed) + ", but aborted on its coordinator " + w.Coordinator.Node
 	case damage == txntrace.KeptWrites && len(kept) > 0:
 		return "aborted, but its writes remain" + w.onNodes(kept)
@@ -57,6 +63,11 @@ func (w *writer) describeDamage() string {
 		return "committed, but is in doubt" + w.onNodes(end.Uninformed) + ", and " + w.holderOfDecision() + " has no decision to tell"
 	}
 	return w.describeHarmfulAnomaly()
+}
+
+// hasCommittedEverywhere reports whether every voter has committed, and the client has not been told of an abort.
+func (w *writer) hasCommittedEverywhere() bool {
+	return len(w.Ending.Committed) == len(w.Voters()) && !w.HasReportedAbort()
 }
 
 // placeOfWrites returns " on n2 and n3" for some participants, or " in r1 and r2" if their ranges are replicated.

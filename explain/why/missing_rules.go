@@ -13,6 +13,8 @@ type missingRule struct {
 	step       string
 	importance importance
 	isTimed    bool
+	// purposeWithoutYesVote replaces the rule's Purpose if that would mislead where a site has not voted yes.
+	purposeWithoutYesVote string
 	// refutes has the closing sentences that are false without the rule.
 	refutes []*rule
 }
@@ -53,6 +55,8 @@ var missingRules = map[safety.Rule]missingRule{
 	safety.WaitBeforeCommit: {
 		cause: "committed $txn alone while in doubt",
 		step:  "could not learn the outcome, and committed alone", importance: essential, isTimed: true,
+		purposeWithoutYesVote: "A site that has voted yes waits for the decision, " +
+			"because another site may have voted no, or not at all.",
 		refutes: []*rule{
 			ruleTwoPhase, ruleNoVote, ruleBlocking, rulePresumedAbort, ruleParticipantRecovery, ruleUnvotedPeer, rulePrepared,
 			ruleCoordinatorRecovery, ruleNoDirtyRead, ruleAtomicity,

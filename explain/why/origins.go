@@ -116,10 +116,8 @@ func (w *writer) originClause(e *txntrace.Event) *clause {
 		return sentence("%s got a new leader", e.Payload.Group)
 	case e.Type == txntrace.EventSend && e.Msg.IsRejection():
 		return w.rejectionAsOrigin(e.Msg)
-	case e.EventKind() == engine.TraceDeadlock && e.Reason() == protocol.VictimByPriority:
-		return sentence("it had the lowest priority in the wait-for cycle %s", w.describeCycle(e))
 	case e.EventKind() == engine.TraceDeadlock:
-		return sentence("it was the youngest in the wait-for cycle %s", w.describeCycle(e))
+		return w.deadlockAsOrigin(e)
 	case e.EventKind() == engine.TraceDied:
 		return sentence("under wait-die it may not wait for the older %s at %s",
 			w.namer.Full(e.Payload.Other), w.quote(e.Key()))
@@ -135,6 +133,18 @@ func (w *writer) originClause(e *txntrace.Event) *clause {
 		return sentence("%s", w.reasonOfFailure(e))
 	}
 	return nil
+}
+
+// deadlockAsOrigin says why the transaction was the victim of a deadlock.
+func (w *writer) deadlockAsOrigin(e *txntrace.Event) *clause {
+	c := sentence("it was the youngest in the wait-for cycle %s", w.describeCycle(e))
+	if e.Reason() == protocol.VictimByPriority {
+		c.template = "it had the lowest priority in the wait-for cycle %s"
+	}
+	if len(w.FormerWaiters(e)) > 0 {
+		c.template += ", which had already ended"
+	}
+	return c
 }
 
 // faultAsOrigin words a fault, or the failure of a message together with the messages of its kind that failed in

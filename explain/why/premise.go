@@ -75,7 +75,7 @@ func (c configuration) selectRule(candidates ...*rule) *rule {
 			continue
 		}
 		for r := candidate; r != nil; r = r.otherwise {
-			if r.premise.holdsIn(c) {
+			if r.premise.holdsIn(c) && !c.refutes(r) {
 				return r
 			}
 		}

@@ -21,7 +21,7 @@ const (
 	ruleElectionRestriction = "A replica votes only for a log that is as up to date as its own: the last term decides, and then " +
 		"the length (election restriction)."
 	ruleMajorityVote = "A candidate wins a term with the votes of a majority, and each replica has one vote in a term."
-	ruleLogMatching   = "A follower discards the entries that conflict with its leader's, and takes the leader's (Log Matching)."
+	ruleLogMatching  = "A follower discards the entries that conflict with its leader's, and takes the leader's (Log Matching)."
 )
 
 // OfRange returns the account of a Raft group. Only its Summary, the Text of its Steps, and its Rule are set.

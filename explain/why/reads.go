@@ -114,7 +114,7 @@ func (w *writer) ruleOfStaleRead(r *txntrace.ReadResult) *rule {
 	case r.IsLeaseRead:
 		return ruleLease
 	case w.Omits(w.Settings.Without):
-		return ruleOfHarm(w.Settings.Without)
+		return w.ruleOfHarm(w.Settings.Without)
 	}
 	return ruleLateCommit
 }

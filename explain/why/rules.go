@@ -68,6 +68,16 @@ var (
 			premise: premise{protocols: threePhase},
 		},
 	}
+	ruleUnilateralAbort = &rule{
+		text:    "Until it has decided, a coordinator may abort, even if every vote is yes (unilateral abort).",
+		lesson:  "two-phase",
+		premise: premise{protocols: twoPhases},
+		otherwise: &rule{
+			text:    "Until it has sent PRECOMMIT, a coordinator may abort, even if every vote is yes (unilateral abort).",
+			lesson:  "two-phase",
+			premise: premise{protocols: threePhase},
+		},
+	}
 	ruleRetransmission = &rule{
 		text:    "A logged decision is final, and is resent until every participant has acknowledged it (commit point).",
 		lesson:  "lost-messages",
@@ -285,6 +295,11 @@ var (
 	}
 	ruleDeadlock = &rule{
 		text:    "A wait-for cycle never ends by itself, so one transaction in it is aborted (deadlock detection).",
+		lesson:  "deadlock",
+		premise: premise{policies: []engine.DeadlockPolicy{engine.DetectDeadlocks}},
+	}
+	rulePhantomDeadlock = &rule{
+		text:    "Probes take time, so they can report a wait-for cycle that has ended meanwhile (phantom deadlock).",
 		lesson:  "deadlock",
 		premise: premise{policies: []engine.DeadlockPolicy{engine.DetectDeadlocks}},
 	}

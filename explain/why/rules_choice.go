@@ -15,7 +15,7 @@ import (
 // an anomaly is that of the transaction whose read was not checked.
 func (w *writer) rule() *rule {
 	if w.harm != nil {
-		return ruleOfHarm(w.harm.Rule)
+		return w.ruleOfHarm(w.harm.Rule)
 	}
 	candidate := w.candidateRule()
 	if candidate == nil {
@@ -111,6 +111,8 @@ func (w *writer) ruleOfProtocol() *rule {
 		return ruleOnePhase
 	case request != nil && request.Msg.Is(view.MsgValidate):
 		return ruleLostLock
+	case w.Ending.State == txntrace.Aborted && w.HasAskedForVotes() && !slices.ContainsFunc(w.Voters(), lacksYesVote):
+		return ruleUnilateralAbort
 	case w.Protocol == protocol.ThreePhase:
 		return ruleThreePhase
 	case w.Protocol == protocol.Percolator:
@@ -118,6 +120,8 @@ func (w *writer) ruleOfProtocol() *rule {
 	}
 	return ruleTwoPhase
 }
+
+func lacksYesVote(p *txntrace.Participant) bool { return p.Vote == nil || p.HasRejected() }
 
 func (w *writer) ruleOfDoubt() *rule {
 	hasNeverCrashed := func(p *txntrace.Participant) bool {
@@ -161,6 +165,8 @@ func (w *writer) ruleOfAbort() *rule {
 		return ruleNoQuorum
 	case c.AbortReason == view.ReasonNodeDown && !w.HasAskedForVotes():
 		return ruleAvailability
+	case w.HasAskedForVotes() && w.isRolledBack():
+		return ruleUnilateralAbort
 	case c.FirstRequest != nil:
 		return w.ruleOfProtocol()
 	case c.Crash != nil && hasRecord(view.RecordPreparing):
@@ -193,6 +199,10 @@ func (w *writer) ruleOfAbortAt(e *txntrace.Event) *rule {
 			return ruleInformedPeer
 		}
 		return ruleUnvotedPeer
+	case e.IsLoneDecision():
+		return w.ruleOfHarm(e.Settings.Without)
+	case e.EventKind() == engine.TraceDeadlock && len(w.FormerWaiters(e)) > 0:
+		return rulePhantomDeadlock
 	case e.EventKind() == engine.TraceDeadlock:
 		return ruleDeadlock
 	case e.EventKind() == engine.TraceDied:

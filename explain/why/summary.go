@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"conclave/engine"
+	"conclave/engine/protocol"
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
 )
@@ -23,7 +24,7 @@ func (w *writer) summary() string {
 	case txntrace.Split:
 		return w.summaryOfSplit()
 	case txntrace.InDoubt:
-		text := w.fullName + " " + w.describeDoubt(w.preferRunning(w.Ending.Uninformed))
+		text := w.fullName + " " + w.describeDoubt(w.participantsInDoubt())
 		if w.LastRecord(view.RecordPreparedTxn) != nil && !w.Ending.IsDecided() {
 			return text + ", because it is prepared, and no client has decided it."
 		}
@@ -96,17 +97,18 @@ func (w *writer) describeDoubt(participants []*txntrace.Participant) string {
 	return "is about to be in doubt on " + w.names(actorsOf(participants))
 }
 
-// preferRunning returns those of the participants whose nodes are up. If there are none, it returns those whose
-// logs lack the outcome, or else all.
-func (w *writer) preferRunning(participants []*txntrace.Participant) []*txntrace.Participant {
-	isDown := func(p *txntrace.Participant) bool { return w.IsDown(p.Node) }
-	if running := slices.DeleteFunc(slices.Clone(participants), isDown); len(running) > 0 {
-		return running
+// participantsInDoubt returns the uninformed participants, be they up or down. If others remain, it leaves out a
+// participant that is down and will not restart in doubt: its log has the outcome, lacks PREPARED, or is a replica.
+func (w *writer) participantsInDoubt() []*txntrace.Participant {
+	unaware := w.Unaware()
+	inDoubt := slices.DeleteFunc(slices.Clone(w.Ending.Uninformed), func(p *txntrace.Participant) bool {
+		restartsInDoubt := slices.Contains(unaware, p) && !p.Prepared.IsEntry() && !w.IsMissingOnDisk(p.Prepared)
+		return w.IsDown(p.Node) && !restartsInDoubt
+	})
+	if len(inDoubt) == 0 {
+		return w.Ending.Uninformed
 	}
-	if unaware := w.Unaware(); len(unaware) > 0 {
-		return unaware
-	}
-	return participants
+	return inDoubt
 }
 
 // find returns the first event of a type, or nil.
@@ -123,7 +125,11 @@ func (w *writer) has(matches func(*txntrace.Event) bool) bool {
 }
 
 func (w *writer) summaryOfAbort() string {
-	text := w.fullName + w.describeAutocommitRead() + " aborted" + w.because(w.origins(w.abortOrigins()...))
+	origins := w.origins(w.abortOrigins()...)
+	if lone := w.loneAborts(); lone != nil {
+		origins = append(origins, &clause{who: lone, template: "aborted alone without the rule wait-before-abort"})
+	}
+	text := w.fullName + w.describeAutocommitRead() + " aborted" + w.because(origins)
 	if w.isRolledBack() {
 		text = w.fullName + " was rolled back, and changed nothing"
 	}
@@ -145,25 +151,75 @@ func (w *writer) describeAutocommitRead() string {
 	return ""
 }
 
-// abortOrigins returns the causes of an abort. The coordinator's crash is none if a request had failed before it, or
-// if a commit of one phase could go on without the coordinator.
+// abortOrigins returns the causes of an abort: those of the first of abortCandidates that has any.
 func (w *writer) abortOrigins() []*txntrace.Event {
-	c := &w.Coordinator
-	if c.Crash != nil && c.FirstRequest != nil && c.AbortReason == "" {
-		until := c.Crash.Event.Seq
-		if c.FirstRequest.Msg.Is(view.MsgOnePhase) {
-			until = txntrace.Now
-		}
-		if origins := w.originEvents(w.FailedRequests(until)...); origins != nil {
+	for _, events := range w.abortCandidates() {
+		if origins := slices.DeleteFunc(w.originEvents(events...), w.hasOnlyDelayedVote); len(origins) > 0 {
 			return origins
 		}
 	}
-	if origins := w.originEvents(w.Ending.Abort); origins != nil {
-		return origins
-	}
-	// A participant has aborted on the coordinator's request.
-	return w.originEvents(w.Coordinator.Abort, w.Coordinator.LastAnswer)
+	return nil
 }
+
+// abortCandidates returns the sets of events that can explain an abort, the most decisive first. The first event
+// after which the transaction could only abort is not always among those.
+func (w *writer) abortCandidates() (candidates [][]*txntrace.Event) {
+	c := &w.Coordinator
+	abort := w.Ending.Abort
+	switch {
+	case c.FirstRequest == nil:
+	// Without a commit protocol, it takes the failure of every part.
+	case w.Protocol == protocol.None && len(w.Voters()) > 1:
+		failures := w.FailedRequests(txntrace.Now)
+		if c.Crash != nil && slices.ContainsFunc(w.Voters(), isUnasked) {
+			failures = append(failures, c.Crash.Event)
+		}
+		candidates = append(candidates, failures)
+	// The coordinator's crash is no cause if a commit of one phase could go on without it, or if a request had failed before.
+	case c.Crash != nil && c.AbortReason == "" && c.FirstRequest.Msg.Is(view.MsgOnePhase):
+		candidates = append(candidates, w.FailedRequests(txntrace.Now))
+	case c.Crash != nil && c.AbortReason == "":
+		candidates = append(candidates, w.FailedRequests(c.Crash.Event.Seq))
+	}
+	// A participant that learns of a no vote from a peer aborts for that vote, whichever fault has made it ask.
+	for _, p := range w.Voters() {
+		if abort != nil && abort != c.Abort && p.HasRejected() && p.Vote.Seq < abort.Seq {
+			candidates = append(candidates, []*txntrace.Event{p.Vote})
+		}
+	}
+	// A participant that has aborted before the coordinator timed out has only anticipated that abort.
+	// The fault that has made it act early is then no cause, if that is only a delay or has only let it decide alone.
+	isEarly := w.loneAborts() != nil || slices.ContainsFunc(w.originEvents(abort), (*txntrace.Event).IsDelay)
+	if isEarly && c.AbortReason == view.ReasonTimeout {
+		candidates = append(candidates, []*txntrace.Event{c.Abort})
+	}
+	// If the abort has no origin, a participant has aborted on the coordinator's request.
+	return append(candidates, []*txntrace.Event{abort}, []*txntrace.Event{c.Abort, c.LastAnswer})
+}
+
+// hasOnlyDelayedVote reports whether an origin is a failure of PREPARE or a vote, although the coordinator then got
+// every vote, and crashed. Such a failure has made a participant ask early, but has not caused the abort.
+func (w *writer) hasOnlyDelayedVote(origin *txntrace.Event) bool {
+	crash := w.Coordinator.Crash
+	if crash == nil || origin.Type != txntrace.EventFailure || !origin.Msg.Is(view.MsgPrepare, view.MsgVote) {
+		return false
+	}
+	isPrepare := func(m *txntrace.Message) bool { return m.Is(view.MsgPrepare) }
+	return w.Coordinator.AbortReason == "" && !slices.ContainsFunc(w.Unanswered(crash.Event.Seq), isPrepare)
+}
+
+// loneAborts returns the blocked participants that have aborted alone, or nil if the transaction had aborted before.
+func (w *writer) loneAborts() (actors []txntrace.Actor) {
+	if !slices.ContainsFunc(w.Ancestry(w.Ending.Abort), (*txntrace.Event).IsLoneDecision) {
+		return nil
+	}
+	for _, e := range w.Omissions {
+		actors = append(actors, txntrace.Actor{Node: e.Node})
+	}
+	return actors
+}
+
+func isUnasked(p *txntrace.Participant) bool { return p.Request == nil }
 
 // isRolledBack reports whether the transaction has aborted only because its client asked for that.
 func (w *writer) isRolledBack() bool {
@@ -236,7 +292,8 @@ func (w *writer) summaryOfCorruption() string {
 	if damaged == nil || w.Ending.Commit == nil {
 		return ""
 	}
-	return fmt.Sprintf("%s committed, but its writes%s are lost%s.", w.fullName, w.placeOfWrites(damaged), w.because(origins))
+	return fmt.Sprintf("%s committed, but its writes%s are lost%s%s.", w.fullName, w.placeOfWrites(damaged), w.noteOnLostCommit(),
+		w.because(origins))
 }
 
 // summaryOfWrongHeuristic names the heuristic decisions that contradict the outcome. It returns "" if there are
@@ -263,8 +320,8 @@ func (w *writer) summaryOfWrongHeuristic() string {
 		return fmt.Sprintf("%s aborted%s, but its writes remain%s, because an operator committed it there.",
 			w.fullName, w.onNodes(end.Lacking), w.onNodes(kept))
 	case len(lost) > 0:
-		return fmt.Sprintf("%s committed, but its writes%s are lost, because an operator aborted it there.",
-			w.fullName, w.onNodes(lost))
+		return fmt.Sprintf("%s committed, but its writes%s are lost%s, because an operator aborted it there.",
+			w.fullName, w.onNodes(lost), w.noteOnLostCommit())
 	case end.HasDamagedData():
 		return ""
 	case aborts != nil:
@@ -286,11 +343,13 @@ func (w *writer) summaryOfSplit() string {
 	for _, p := range end.Aborted {
 		causes = append(causes, p.Learned)
 	}
-	isUnasked := func(p *txntrace.Participant) bool { return p.Request == nil }
 	if crash := w.Coordinator.Crash; crash != nil && slices.ContainsFunc(end.Lacking, isUnasked) {
 		causes = append(causes, crash.Event)
 	}
-	origins := w.origins(append(causes, w.FailedRequests(txntrace.Now)...)...)
+	// A part that was refused is missing whether or not that refusal arrives.
+	isFailedRefusal := func(e *txntrace.Event) bool { return e.Type == txntrace.EventFailure && e.Msg.IsRejection() }
+	causes = w.originEvents(append(causes, w.FailedRequests(txntrace.Now)...)...)
+	origins := w.origins(slices.DeleteFunc(causes, isFailedRefusal)...)
 	for _, p := range end.Aborted {
 		if p.Learned == nil || len(origins) == maxOrigins {
 			continue
@@ -316,7 +375,18 @@ func (w *writer) summaryOfSplit() string {
 	case len(end.Aborted) == 0:
 		where = " only" + w.onNodes(end.Committed)
 	}
-	return w.fullName + " committed" + where + w.because(origins) + "."
+	return w.fullName + " committed" + where + w.noteOnLostCommit() + w.because(origins) + "."
+}
+
+// noteOnLostCommit returns the term that follows the damage in a summary if no site has committed, or else "". It
+// also returns "" if a site in doubt will commit its writes, once it gets the decision that is still in the log.
+func (w *writer) noteOnLostCommit() string {
+	hasDecision := w.LastRecord(view.RecordCommit) != nil && w.LastRecord(view.RecordEnd) == nil
+	willCommit := hasDecision && len(txntrace.Writers(w.Ending.Uninformed)) > 0
+	if kind := w.SplitKind(); kind == txntrace.LostCommit && !willCommit {
+		return " (a " + kind.String() + ")"
+	}
+	return ""
 }
 
 // onNodes returns " on n2 and n3", or "" if there are no participants.

@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/protocol"
+	"conclave/engine/safety"
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
 )
@@ -101,18 +102,23 @@ func TestStateOfAPeerWhenItWasAsked(t *testing.T) {
 }
 
 func TestAPartialCommitSaysWhereEachOutcomeIs(t *testing.T) {
-	voters := []*txntrace.Participant{{Actor: on("n2"), IsVoter: true}, {Actor: on("n3"), IsVoter: true}}
+	voters := []*txntrace.Participant{
+		{Actor: on("n2"), IsVoter: true, HasWrites: true}, {Actor: on("n3"), IsVoter: true, HasWrites: true},
+	}
 	reader := &txntrace.Participant{Actor: on("n4")}
 	tests := []struct {
 		ending         txntrace.Ending
 		brief, summary string
 	}{
-		{txntrace.Ending{Committed: voters[:1]}, "committed on n2 only", "committed only on n2"},
+		{txntrace.Ending{Committed: voters[:1]}, "partial commit: committed on n2 only", "committed only on n2"},
 		{txntrace.Ending{Committed: voters},
-			"committed on n2 and n3, but aborted on its coordinator n1", "committed on n2 and n3 but aborted on its coordinator n1"},
-		{txntrace.Ending{Aborted: voters[1:]}, "committed, but aborted on n3", "committed on its coordinator n1 but aborted on n3"},
+			"split decision: committed on n2 and n3, but aborted on its coordinator n1",
+			"committed on n2 and n3 but aborted on its coordinator n1"},
+		{txntrace.Ending{Aborted: voters[1:]},
+			"split decision: committed, but aborted on n3", "committed on its coordinator n1 but aborted on n3"},
 		{txntrace.Ending{Committed: voters[:1], Lacking: voters[1:]},
-			"committed on n2, but its writes on n3 are missing", "committed only on n2, and its writes on n3 are missing"},
+			"partial commit: committed on n2, but its writes on n3 are missing",
+			"committed only on n2, and its writes on n3 are missing"},
 	}
 	for _, tt := range tests {
 		w := emptyWriter()
@@ -122,11 +128,19 @@ func TestAPartialCommitSaysWhereEachOutcomeIs(t *testing.T) {
 		w.Participants = append(voters, reader)
 		w.Ending = &tt.ending
 		w.Ending.State = txntrace.Split
-		if got := PartialCommit(w.Txn); got != "partial commit: "+tt.brief {
+		if got := PartialCommit(w.Txn); got != tt.brief {
 			t.Errorf("got %q, want %q", got, tt.brief)
 		}
 		if got := w.summary(); got != "T1 "+tt.summary+"." {
 			t.Errorf("got %q, want %q", got, tt.summary)
+		}
+	}
+}
+
+func TestEachMissingRuleHasACause(t *testing.T) {
+	for _, d := range safety.All() {
+		if missingRules[d.Rule].cause == "" {
+			t.Errorf("%s has no cause", d.Name)
 		}
 	}
 }

@@ -39,6 +39,7 @@ func (k *checker) checkAdvice(script []string, question string) {
 	if question == "WHY" && !strings.Contains(answer, " waits on ") { // the reader has failed, or has its value
 		return
 	}
+	isStuck = isStuck && !strings.Contains(answer, "fixed manually") && !strings.Contains(answer, "the answer is abort")
 	if pieces == nil && isStuck && !strings.Contains(answer, "vote-timeout") && !strings.Contains(answer, "operator") {
 		report("there is no advice")
 	}
@@ -149,10 +150,12 @@ func (r *run) checkPromise(promise string) (problem string) {
 }
 
 // knowsOutcome reports whether a node runs and is not waiting for the outcome of T1, or a range has logged it.
+// A range whose PREPARED entry was discarded waits for nothing.
 func (r *run) knowsOutcome(place string) bool {
 	c := r.s.Cluster()
 	if place[0] == 'r' {
-		return r.hasRecord("", func(v engine.RecordView) bool {
+		isPrepared := r.hasRecord("", func(v engine.RecordView) bool { return v.Range == place && v.Type == view.RecordPrepared })
+		return !isPrepared || r.hasRecord("", func(v engine.RecordView) bool {
 			return v.Range == place && slices.Contains([]string{view.RecordCommit, view.RecordCommitted, view.RecordAborted}, v.Type)
 		})
 	}

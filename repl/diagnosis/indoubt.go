@@ -49,7 +49,11 @@ func (e *explanation) explainInDoubt(d *engine.InDoubtView) {
 func (e *explanation) suggestResolution(d *engine.InDoubtView) {
 	t := e.modelOf(d.Txn)
 	onNode := t.ParticipantsOn(d.Node)
-	i := slices.IndexFunc(onNode, (*txntrace.Participant).IsInDoubt)
+	// A new leader is in doubt again about an abort that its range has not logged.
+	i := slices.IndexFunc(onNode, func(p *txntrace.Participant) bool {
+		hasUnloggedAbort := p.Prepared != nil && p.Learned != nil && p.Learned.Record == nil
+		return p.IsInDoubt() || (hasUnloggedAbort && p.Prepared.IsEntry())
+	})
 	switch {
 	case d.Reachable && d.Verdict == view.DecisionUndecided:
 		e.explainUndecided(d)

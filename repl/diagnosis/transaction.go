@@ -145,7 +145,15 @@ func (e *explanation) suggestRecovery(t *txntrace.Txn) {
 // explainSplit explains a transaction that has committed on some participants only.
 func (e *explanation) explainSplit(txn uint64) {
 	t := e.modelOf(txn)
-	if t.HasBegun && !t.Ending.HasDamagedData() {
+	// Without a rule, a participant's COMMITTED record is no decision that the others will follow.
+	hasKeptWrites := t.Harm() != nil && t.Harm().Damage == txntrace.KeptWrites && len(txntrace.Writers(t.Ending.Committed)) > 0
+	undecided := txntrace.Writers(t.Ending.Uninformed)
+	switch {
+	case !t.HasBegun, t.Ending.HasDamagedData(), hasKeptWrites && t.HasReportedAbort():
+	case hasKeptWrites && len(undecided) > 0:
+		e.addf("If %s, the data must be fixed manually.", phrase.Who(e.placesOf(undecided), "aborts", "abort"))
+		return
+	default:
 		e.addf("No write has the wrong outcome, so there is no data to repair.")
 		return
 	}

@@ -100,6 +100,10 @@ var conflictForms = []form{
 	}},
 	{`it (was the youngest|(?P<priority>had the lowest priority)) in the wait-for cycle ($txns|of (?P<count>\d+) transactions)`,
 		func(c *claim) events { return c.scope.of(engine.TraceDeadlock).where(c.describesCycle) }},
+	{"which had already ended", func(c *claim) events { return fact(len(c.formerWaiters()) > 0) }},
+	{"$txns stopped waiting while the probes were in flight, but $self was still the victim", func(c *claim) events {
+		return happened(engine.TraceDeadlock)(c).provided(c.listsTxns(c.formerWaiters()))
+	}},
 	{"that (closed|wait was part of) the cycle, and $self was the victim", happened(engine.TraceDeadlock)},
 	{"$self then found the older $other in its way, so it died", happened(engine.TraceDied)},
 	{"$self was ahead of the older $other in the queue for $key, so it was aborted", func(c *claim) events {
@@ -346,4 +350,16 @@ func hiddenVersion(c *claim) events {
 		}
 		return false
 	}).exist())
+}
+
+// formerWaiters returns the other transactions of the cycle that had a result, or had lost their coordinator, between
+// their last wait and the abort of the victim.
+func (f *facts) formerWaiters() []uint64 {
+	deadlock := f.own.of(engine.TraceDeadlock).first()
+	return slices.DeleteFunc(view.Items(deadlock.Payload.Path), func(txn uint64) bool {
+		past := f.all.ofTxn(txn).before(deadlock)
+		crashes := f.shared.crashes(past.of(engine.TraceSubmit).last().Node).after(past.first()).before(deadlock)
+		hasResult := past.after(past.of(engine.TraceWait).last()).of(engine.TraceReply).exist()
+		return txn == f.txn || !(hasResult || crashes.exist())
+	})
 }

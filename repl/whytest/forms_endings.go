@@ -12,7 +12,11 @@ import (
 
 // endingForms has the phrases that only the first sentence uses.
 var endingForms = []form{
-	{"($self|partial commit:) committed", func(c *claim) events { return fact(c.commitPoint() != noEvent || c.hasReplied(view.ReplyCommitted)) }},
+	{`\(a lost commit\)`, func(c *claim) events {
+		hasWrites := func(v *event) bool { return c.requests.in(v.Range).first().Payload.NumWrites > 0 }
+		return fact(!c.committedParts().where(hasWrites).exist() || c.hasNewLeader() || c.shared.named("corrupt").exist())
+	}},
+	{"($self|$split) committed", func(c *claim) events { return fact(c.commitPoint() != noEvent || c.hasReplied(view.ReplyCommitted)) }},
 	{"$self committed(, and wrote nothing| without writing)", func(c *claim) events {
 		return fact(!c.isUndecided() && !c.committedParts().exist() && !c.lacksWrites(actor{}))
 	}},
@@ -79,10 +83,10 @@ var endingForms = []form{
 		return fact(c.own.of(engine.TraceSubmit, "ROLLBACK").exist() || c.hasReplied(view.ReplyRolledBack))
 	}},
 
-	{"($self|partial commit:) committed( only)? on $nodes( only)?", func(c *claim) events {
+	{"($self|$split) committed( only)? on $nodes( only)?", func(c *claim) events {
 		return fact(isListOf(c.args["nodes"], "", c.committedParts().nodes()) || c.hasNewLeader())
 	}},
-	{"($self )?aborted on $whom([,.]|$)", func(c *claim) events {
+	{"($self )?aborted on $whom([,.]|$|" + lostCommitPattern + ")", func(c *claim) events {
 		isUncommitted := func(v *event) bool { return !c.committedParts().in(v.Range).exist() }
 		return fact(c.lacksWrites(c.whom) || c.requests.to(c.whom).where(isUncommitted).exist())
 	}},
@@ -92,7 +96,7 @@ var endingForms = []form{
 	}},
 	{`its writes in r\d+((, | and )r\d+)* are lost`, func(c *claim) events { return fact(c.lacksWrites(actor{})) }},
 	{"(its writes remain on $nodes|its writes on $nodes are lost|(?P<readers>except) on $nodes, where it had no writes)" +
-		", because an operator (?P<verb>committed|aborted) it there", func(c *claim) events {
+		"(" + lostCommitPattern + ")?, because an operator (?P<verb>committed|aborted) it there", func(c *claim) events {
 		isMeant := func(v *event) bool {
 			return (c.requests.in(v.Range).first().Payload.NumWrites == 0) == c.has("readers")
 		}
@@ -106,7 +110,7 @@ var endingForms = []form{
 	{"its outcome elsewhere is unknown", func(c *claim) events { return fact(c.lacksWrites(actor{})) }},
 
 	{"$self is in doubt on $whom", func(c *claim) events {
-		isOmitted := func(v *event) bool { return c.isInDoubtOn(v.Node) && !strings.Contains(c.args["whom"], v.Node) }
+		isOmitted := func(v *event) bool { return c.isPreparedOn(v.Node) && !strings.Contains(c.args["whom"], v.Node) }
 		omitted := c.records.appends("PREPARED").where(not(isEntry)).where(c.isDurable).where(isOmitted)
 		return fact(c.isUninformed(c.whom) && (!omitted.exist() || strings.HasSuffix(c.text, "more")))
 	}},
@@ -161,6 +165,8 @@ var endingForms = []form{
 
 const ignorancePattern = "({does|do} not know that(?P<yet> yet)?|{has|have} (?P<forgotten>forgotten) that)"
 
+const lostCommitPattern = ` \(a lost commit\)`
+
 const omission = "TRACE has further steps"
 
 func (f *facts) hasReplied(words ...string) bool {
@@ -210,4 +216,16 @@ func (f *facts) hasOutcomeInLog(node string) bool {
 // forEachRange reports whether a condition holds for each range of $ranges.
 func (c *claim) forEachRange(holds func(rng string) bool) bool {
 	return !slices.ContainsFunc(rangeName.FindAllString(c.args["ranges"], -1), func(rng string) bool { return !holds(rng) })
+}
+
+// isPreparedOn reports whether a node is in doubt, or will be when it restarts.
+func (f *facts) isPreparedOn(node string) bool {
+	log, _ := f.cluster.Records(node, 0)
+	has := func(matches func(engine.RecordView) bool) bool {
+		return slices.ContainsFunc(log, func(r engine.RecordView) bool { return r.Txn == f.txn && matches(r) })
+	}
+	isPrepared := has(func(r engine.RecordView) bool { return r.Type == view.RecordPrepared })
+	hasOutcome := has(func(r engine.RecordView) bool { return r.Heuristic }) || f.hasOutcomeInLog(node)
+	isDown := !slices.Contains(f.cluster.LiveNodes(), node)
+	return f.isInDoubtOn(node) || (isDown && isPrepared && !hasOutcome)
 }

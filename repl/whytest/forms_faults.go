@@ -258,7 +258,11 @@ var situationForms = []form{
 		return isAsking && (!isOwnLogDecisive || s.isReplicated())
 	})},
 	{"before {it|they} had voted", atCrash(func(s situation) bool { return s.owes("VOTE", "PREPARE") || s.isReplicated() })},
-	{"before {it|they} had acknowledged", atCrash(func(s situation) bool { return s.owes("ACK", "COMMIT", "ABORT") })},
+	{"before {it|they} had acknowledged", atCrash(func(s situation) bool {
+		// The coordinator may have crashed before it had sent its ABORT to every participant.
+		hasLoggedAbort := s.records.appends("ABORT").before(s.crash).exist()
+		return s.owes("ACK", "COMMIT", "ABORT") || (hasLoggedAbort && !s.past.sends("ACK").exist())
+	})},
 	{"before {it|they} had replied", atCrash(func(s situation) bool { return s.unansweredAt(s.crash).to(s.itself()).exist() })},
 	{"before {it|they} had logged COMMITTED", atCrash(func(s situation) bool {
 		return len(s.past.appends("COMMITTED").where(s.isLogged)) < len(s.requests.sends("ONEPHASE").to(s.itself()))

@@ -31,6 +31,12 @@ var omissionForms = []form{
 		})
 	}},
 	{"aborted alone", omitted(safety.WaitBeforeAbort)},
+	{"aborted alone without the rule wait-before-abort", omitted(safety.WaitBeforeAbort)},
+	{"had no record of $self, so {it|they} acknowledged without committing", func(c *claim) events {
+		return c.did(engine.TraceSend).sends(view.MsgAck).where(func(ack *event) bool {
+			return !c.committedParts().in(ack.Range).exist()
+		})
+	}},
 	{"committed alone", omitted(safety.WaitBeforeCommit)},
 	{"left {its|their} keys unlocked", omitted(safety.HeldLocks)},
 	{"ignored the newer version of $key, which $other wrote", func(c *claim) events {
@@ -56,7 +62,12 @@ var omissionForms = []form{
 		return c.own.of(engine.TraceOmission).saying(safety.WaitBeforeCommit.String()).before(c.commitPoint()).asFact()
 	}},
 	{"$self aborted, but its writes remain on $nodes, because " + missingRulePattern, hasKeptWrites},
-	{"($self|partial commit:) aborted, but committed on $nodes", hasKeptWrites},
+	{"($self|$split) aborted, but committed on $nodes", hasKeptWrites},
+	{"$self is about to commit without its writes on $whom", func(c *claim) events {
+		isKept := func(record *event) bool { return c.crashThatLost(record) == noEvent }
+		isPrepared := c.records.appends(view.RecordPrepared).by(c.whom).where(isKept).exist()
+		return fact(c.records.appends(view.RecordCommit).exist() && !c.hasDecision() && !isPrepared)
+	}},
 	{"where it had no writes", func(c *claim) events { return fact(!c.lacksWrites(actor{})) }},
 	{"(is )?in doubt on $whom", func(c *claim) events { return fact(c.isUninformed(c.whom)) }},
 	{"$node has no decision to tell", func(c *claim) events {
@@ -189,9 +200,13 @@ func (f *facts) hasAnomaly() bool {
 // checkHarm checks that an account blames the missing rule exactly if it ends with the purpose of that rule.
 func (r *review) checkHarm() {
 	blames := strings.Contains(r.account.Summary, " is left out: ")
-	r.require(blames == r.account.IsHarmed, "IsHarmed is %t", r.account.IsHarmed)
+	isImpending := strings.Contains(r.account.Summary, " is about to commit ")
+	r.require((blames && !isImpending) == r.account.IsHarmed, "IsHarmed is %t", r.account.IsHarmed)
 	if blames {
 		purpose := r.cluster.Tooling().Without().Describe().Purpose
+		if strings.HasSuffix(purpose, "even if every site has voted yes.") && !r.hasOnlyYesVotes() {
+			purpose = "A site that has voted yes waits for the decision, because another site may have voted no, or not at all."
+		}
 		r.require(r.account.Rule == purpose, "the account must end with the purpose of the missing rule")
 	}
 }

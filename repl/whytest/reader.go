@@ -27,6 +27,7 @@ var placeholders = strings.NewReplacer(
 	"$node", `(?P<node>n\d+)`,
 	"$ranges", `(?P<ranges>r\d+(?:(?:, r\d+)* and (?:r\d+|\d+ more))?)`,
 	"$range", `(?P<range>r\d+)`,
+	"$split", `(?:partial commit|lost commit|split decision):`,
 	"$sides", `(?P<sides>n\d+(?: \|| n\d+)+)`,
 	"$word", `(?P<word>[A-Z_]{2,}|`+nounPattern+`)s?`,
 	"$key", `(?P<key>[^ ,.]+)`,

@@ -34,7 +34,8 @@ func (r *review) checkRule() {
 var rulesOfProtocols = []string{"-phase commit).", "(Percolator).", "(the atomic commit problem)."}
 
 var rulesOfCauses = []struct{ cause, rule string }{
-	{"wait-for cycle", "(deadlock detection)"},
+	{"wait-for cycle", "deadlock"},
+	{"which had already ended", "(phantom deadlock)"},
 	{"under wait-die", "(wait-die)"},
 	{"wounded it", "(wound-wait)"},
 	{"from the younger", "(wound-wait)"},
@@ -98,7 +99,10 @@ func (r *review) ruleConditions() map[string]bool {
 		"(read committed)":          r.isReadCommitted() || strings.Contains(r.account.Summary, "because read committed"),
 		"(read validation)":         conflicts.where(not(isOfWrite)).exist(),
 		"(phantom)":                 conflicts.where(r.isPhantom).exist() || strings.Contains(r.account.Summary, "(a phantom)"),
-		"(deadlock detection)":      has(engine.TraceDeadlock),
+		"(deadlock detection)":      has(engine.TraceDeadlock) && len(r.formerWaiters()) == 0,
+		"(phantom deadlock)":        len(r.formerWaiters()) > 0,
+		"only if every participant": !isAborted || !r.hasOnlyYesVotes(),
+		"even if every vote is yes": isAborted && hasVoting,
 		"strict two-phase locking":  !r.unlocksAtRollbacks(r.txn).exist(),
 		"(lock conflict)":           r.own.of(engine.TraceWait).where(not(r.isSkipped)).exist() || r.own.sends("LOCK").exist(),
 		"(non-blocking read)":       r.own.of(engine.TraceWait).where(r.isSkipped).exist(),
@@ -112,4 +116,10 @@ func (r *review) ruleConditions() map[string]bool {
 		"(unavailability)":          has(engine.TraceTimeout) || has(engine.TraceRefused),
 		"buffered until COMMIT":     isAborted && !r.requests.exist(),
 	}
+}
+
+// hasOnlyYesVotes reports whether every participant has voted yes.
+func (f *facts) hasOnlyYesVotes() bool {
+	numYesVotes := len(f.own.sends(view.MsgVote).saying(view.VoteYes).ranges())
+	return numYesVotes > 0 && numYesVotes == len(f.plan())
 }

@@ -50,7 +50,7 @@ func (in *Inspector) blameMissingRule(anomalies []engine.Anomaly) string {
 	}
 	for _, a := range anomalies {
 		for _, txn := range a.Txns {
-			if txntrace.Of(in.Cluster, txn).Harm() != nil {
+			if t := txntrace.Of(in.Cluster, txn); t.Harm() != nil || t.ImpendingHarm() != nil {
 				return fmt.Sprintf("the cause is that the rule %s is left out: see WHY %s", missing, phrase.Txn(txn))
 			}
 		}
