@@ -104,6 +104,12 @@ func TestLabelPicksItsChoice(t *testing.T) {
 	open().press("b", "b").hides("Which")
 }
 
+func TestAutocommitCountsTheMessagesThatWhyCounts(t *testing.T) {
+	s := newHarness(t, "SET mode locking\nMSET alice 1 zoe 2\nWHY\n", 120, 40)
+	s.press("space").shows("in two phases, 8 messages")
+	s.press("space").shows("Cost: 8 messages")
+}
+
 func TestWhyDoesNotRepeatTheCaptionOfAnAccount(t *testing.T) {
 	const script = "SAY It commits as T1.\nBEGIN; PUT a 1; PUT zoe 2\nCOMMIT\n"
 	s := newHarness(t, script, 80, 24).press("#4", "enter", ":KILL n1 AT votes.in", "enter", ":COMMIT", "enter")

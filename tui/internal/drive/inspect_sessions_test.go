@@ -11,6 +11,7 @@ import (
 	"conclave/engine/errcode"
 	"conclave/engine/protocol"
 	"conclave/engine/view"
+	"conclave/explain/txntrace"
 	"conclave/explain/waitfor"
 	"conclave/repl"
 	"conclave/repl/diagnosis"
@@ -380,7 +381,14 @@ func (in *inspection) wantResult(r *session.Result, isNew bool) scene.Result {
 	isRequestedPicture := (isA[lang.Diagram](r.Stmt) && in.d.isDiagramRequested) ||
 		(isA[lang.Timeline](r.Stmt) && in.d.timeline.isRequested) || isA[lang.Raft](r.Stmt)
 	isShown := slices.Contains(in.d.tables, r) || (isNew && isRequestedPicture && in.s.Step.Tables == nil)
-	r = in.d.withTxnNames(r)
+	named := *in.d.withTxnNames(r)
+	r = &named
+	// The subject's autocommit statement has the count of WHY, which begins at the commit.
+	if txn := idOf(r.Txn); r.HasAuto && txn != 0 && txn == in.s.Step.Subject {
+		if n := int64(txntrace.Of(in.c, txn).Cost().Messages); n > 0 {
+			r.Cost.Messages = min(r.Cost.Messages, n)
+		}
+	}
 	row := scene.Result{
 		Session:   r.Session,
 		Statement: cut(r.Statement, maxDetailLen),
