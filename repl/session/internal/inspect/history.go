@@ -10,7 +10,9 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/errcode"
+	"conclave/explain/txntrace"
 	"conclave/explain/verdict"
+	"conclave/explain/why"
 	"conclave/repl/history"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -92,6 +94,10 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 		return nil
 	}
 	message := DescribeAnomalies(x.Result.Anomalies)
+	for _, note := range in.describeSplitTxns(anomalies) {
+		x.Note(note)
+		message += " " + note + "."
+	}
 	if blame := in.blameMissingRule(anomalies); blame != "" {
 		x.Note(blame)
 		message += fmt.Sprintf(" The rule %s is left out.", in.missingRule())
@@ -108,6 +114,21 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 		}
 	}
 	return err
+}
+
+// describeSplitTxns returns a note for each lost commit or split decision among the anomalies, whose names
+// alone would suggest a partial commit.
+func (in *Inspector) describeSplitTxns(anomalies []engine.Anomaly) (notes []string) {
+	for _, a := range anomalies {
+		if in.Cluster == nil || a.FactEdges == nil {
+			continue
+		}
+		t := txntrace.Of(in.Cluster, a.Txns[0])
+		if kind := t.SplitKind(); kind == txntrace.LostCommit || kind == txntrace.SplitDecision {
+			notes = append(notes, phrase.Txn(t.ID)+" is a "+why.PartialCommit(t))
+		}
+	}
+	return slices.Compact(notes)
 }
 
 // search checks the history of the simulated cluster, or else that of a real database.

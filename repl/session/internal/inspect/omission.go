@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"conclave/engine"
+	"conclave/engine/protocol/anomaly"
 	"conclave/engine/safety"
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
@@ -48,7 +49,7 @@ func (in *Inspector) blameMissingRule(anomalies []engine.Anomaly) string {
 	if missing == safety.Nothing {
 		return ""
 	}
-	for _, a := range anomalies {
+	for _, a := range anomaly.CausesFirst(anomalies, func(a engine.Anomaly) string { return a.Name }) {
 		for _, txn := range a.Txns {
 			if t := txntrace.Of(in.Cluster, txn); t.Harm() != nil || t.ImpendingHarm() != nil {
 				return fmt.Sprintf("the cause is that the rule %s is left out: see WHY %s", missing, phrase.Txn(txn))
