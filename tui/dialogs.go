@@ -20,7 +20,7 @@ func (d *quitDialog) open() tea.Cmd {
 	if m.server != nil && m.server.maybeStartCountdown() {
 		return nil
 	}
-	isWorkKept := m.world.returnsToREPL || m.world.hasDataDir
+	isWorkKept := m.world.returnsToREPL || m.world.hasDataDir || m.isInCounterexample()
 	if isWorkKept || !m.prompt.hasUnsaved {
 		return m.quit()
 	}

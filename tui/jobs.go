@@ -84,7 +84,7 @@ func (m *model) applyResult(msg jobResult) tea.Cmd {
 		m.notice = msg.err.Error()
 	}
 	if m.mustQuit() {
-		return tea.Quit
+		return m.exit()
 	}
 	// The new picture starts unscrolled, and without the steps of the old account.
 	m.ui.Scroll[screen.Diagram] = 0
@@ -105,6 +105,9 @@ func (m *model) applyResult(msg jobResult) tea.Cmd {
 	m.updateLiveView()
 	if len(m.jobs.queue) > 0 {
 		return m.submit(m.jobs.dequeue())
+	}
+	if cmd := m.maybeOpenCounterexample(); cmd != nil {
+		return cmd
 	}
 	switch m.playback.state {
 	case runningToEnd:

@@ -22,6 +22,8 @@ type model struct {
 	server *servedModel // nil unless the dashboard is that of a server
 
 	runState
+	// suspended is nil unless the run is that of a counterexample (explore.go).
+	suspended *suspendedRun
 
 	jobs       jobQueue
 	load       *runningLoad // nil unless the running job is in a LOAD
@@ -159,6 +161,10 @@ func newModel(w *World) *model {
 
 // Init goes to the step of the script that --step names, and starts playback if World.Play is set.
 func (m *model) Init() tea.Cmd {
+	if cmd := m.maybeOpenCounterexample(); cmd != nil {
+		m.suspended.isOnlyForCounterexample = true
+		return cmd
+	}
 	if m.world.startStep > 0 {
 		m.isSeeking = true
 		cmd := m.seek(m.world.startStep)
@@ -198,6 +204,8 @@ func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		cmd = m.handleLoadUpdate(msg)
 	case searchPreview:
 		cmd = m.showPreview(msg)
+	case counterexampleQuit:
+		m.handleCounterexampleQuit()
 	case loadTick:
 		if m.load != nil {
 			cmd = m.load.resume()
@@ -374,7 +382,7 @@ func (m *model) quit() tea.Cmd {
 		// applyResult quits when the job returns.
 		return nil
 	}
-	return tea.Quit
+	return m.exit()
 }
 
 // mustQuit reports whether the user has asked to quit during the last job, or the job has run a

@@ -129,6 +129,9 @@ func Run(w *World) (*session.Failure, error) {
 	stopForwarding := forwardWebPageActions(p)
 	defer stopForwarding()
 	_, err := p.Run()
+	for m.isInCounterexample() {
+		m.closeCounterexample()
+	}
 	// A panic in leaveRun is returned as an error too.
 	recovering.try(m.leaveRun)
 	if caught := recovering.caught.Load(); caught != nil {

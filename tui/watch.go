@@ -135,7 +135,8 @@ func (w *watchModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		_, cmd = m.Update(msg)
 	}
 	m.ui.State.FooterNotice = w.news
-	if w.files.reloader == nil {
+	// A reload waits for the end of a counterexample.
+	if w.files.reloader == nil || m.isInCounterexample() {
 		return w, cmd
 	}
 	return w, tea.Batch(cmd, w.files.reloader.update(&w.news))

@@ -104,7 +104,7 @@ func (p *pageModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	if p.welcome != nil {
 		cmd = tea.Batch(cmd, p.welcome.afterUpdate())
 	}
-	if result, isResult := msg.(jobResult); isResult {
+	if result, isResult := msg.(jobResult); isResult && !p.dash.isInCounterexample() {
 		// The page must not store a run that lacks its end.
 		p.page.IsRevisit = result.status.IsRevisit
 	}
@@ -227,6 +227,11 @@ func (p *pageModel) View() tea.View {
 	s := p.dash.displayedScene()
 	p.countNewResults(s)
 	view := p.panelView(s)
+	if p.dash.isInCounterexample() && view.Lesson != nil {
+		view.Lesson.IsCounterexample = true
+		back := webpage.Button{Label: "Return to your cluster", Action: webpage.Action{Name: "quit"}}
+		view.Buttons = append(view.Buttons, back)
+	}
 	p.page.Show(view)
 	p.dash.ui.Hints = p.dash.hints()
 	if view.IsWelcome {

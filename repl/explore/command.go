@@ -291,7 +291,7 @@ func Statement(
 
 // explored returns the report as the result of a statement, with the verdict that the limits leave.
 func (r *Report) explored(text string, limits []verdict.Limit) session.Explored {
-	e := session.Explored{Text: text, Wrong: r.Wrong, Unfired: r.Unfired}
+	e := session.Explored{Text: text, Wrong: r.Wrong, Counterexample: r.Script, Unfired: r.Unfired}
 	if verdict.Judge(r.Wrong != "", limits) == verdict.None {
 		e.NoVerdict = verdict.Explain(limits)
 	}

@@ -58,7 +58,8 @@ func (r *Report) writeViolation(b *strings.Builder, line func(string, ...any)) {
 	r.writeSearch(line)
 	r.writeTogether(line)
 	line("")
-	line("To watch the counterexample, save it with conclave explore -o FILE, for conclave dash or conclave diagram.")
+	line("To play the counterexample, type DASHBOARD COUNTEREXAMPLE after EXPLORE. Or save it with " +
+		"conclave explore -o FILE, for conclave dash or conclave diagram.")
 }
 
 // writeSearch says what was searched, and how large the search was.

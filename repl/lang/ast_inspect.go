@@ -220,9 +220,9 @@ type (
 	Timing struct{ On bool } // TIMING ON | OFF
 	// HelpOn is HELP [word]. Word is an element of Topics, or "".
 	HelpOn    struct{ Word string }
-	Dashboard struct{} // DASHBOARD
-	Quit      struct{} // QUIT
-	Score     struct{} // SCORE
+	Dashboard struct{ Counterexample bool } // DASHBOARD [COUNTEREXAMPLE]
+	Quit      struct{}                      // QUIT
+	Score     struct{}                      // SCORE
 )
 
 // Names reports whether one of the alternatives matches the error code.

@@ -191,7 +191,7 @@ var codes = []ErrorCode{
 	{errcode.Anomaly, "CHECK found an anomaly"},
 	{errcode.NotChecked, "a check has missed a part of the run, and gives no verdict"},
 	{errcode.Stuck, "a saga cannot be compensated: a compensation has failed, or a step has none"},
-	{errcode.IO, "a file cannot be read or written; DASHBOARD without a terminal"},
+	{errcode.IO, "a file cannot be read or written; DASHBOARD without a terminal or a counterexample"},
 	{errcode.NoSuchTable, "there is no such table or index; TABLES lists them"},
 	{errcode.TableExists, "the name of a new table or index is in use, " +
 		"or plain keys exist under its prefix"},

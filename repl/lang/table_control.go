@@ -381,8 +381,9 @@ var clusterRows = []Row{
 			"all topics. HELP INDEX lists the topics, and " +
 			"HELP STATEMENTS shows the syntax of every statement.",
 		Example: "HELP BEGIN"},
-	{Form: "DASHBOARD", Stmt: Dashboard{}, Does: Inspects | Unsaved,
-		Text:    "Opens the dashboard on this cluster. Requires a terminal.",
+	{Form: "DASHBOARD [COUNTEREXAMPLE]", Stmt: Dashboard{}, Does: Inspects | Unsaved,
+		Text: "Opens the dashboard on this cluster. Requires a terminal. With COUNTEREXAMPLE, it plays the " +
+			"violation that the latest EXPLORE has found, on another cluster, until you quit.",
 		Example: "DASHBOARD"},
 	{Form: "QUIT", Stmt: Quit{}, Does: Inspects | trait.External | Unsaved | Portable,
 		Text:    "Exits the program.",

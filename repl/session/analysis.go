@@ -20,6 +20,8 @@ type analyzer struct {
 	topology   settings.Topology
 	invariants []lang.Invariant // the user's, on the current cluster
 	cancelled  func() bool
+
+	counterexample *counterexample // receives that of an EXPLORE
 }
 
 // Explored is the result of the model checker.
@@ -27,6 +29,8 @@ type Explored struct {
 	Errors []error // why the script cannot be explored
 	Text   string
 	Wrong  string // the violation found, or ""
+	// Counterexample is a script that shows that violation, or "".
+	Counterexample string
 	// Unfired describes a KILL ... AT of the script that fires in no order, or is "".
 	Unfired string
 	// NoVerdict says what a search without a violation has missed. It is "" if there is a verdict.
@@ -84,6 +88,10 @@ func (an analyzer) explore(call *stmt.Call, st lang.Explore) *Error {
 	}
 	call.Result.Text = found.Text
 	call.Result.Together = found.Together
+	an.counterexample.script = found.Counterexample
+	if found.Counterexample != "" && an.config.Screen {
+		call.Note("DASHBOARD COUNTEREXAMPLE plays it")
+	}
 	an.warnOfUnused(call, Script{name, stmts}, nil)
 	return found.Verdict()
 }

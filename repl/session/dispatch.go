@@ -2,7 +2,6 @@ package session
 
 import (
 	"conclave/engine"
-	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
@@ -45,14 +44,6 @@ func handleHelpOn(_ *Sessions, call *callState, st lang.HelpOn) *Error {
 
 func handleQuit(s *Sessions, _ *callState, _ lang.Quit) *Error {
 	s.quit = true
-	return nil
-}
-
-func handleDashboard(s *Sessions, _ *callState, _ lang.Dashboard) *Error {
-	if !s.config.Screen {
-		return errs.New(errcode.IO, "DASHBOARD needs a terminal.").
-			Advise("TRACE and DIAGRAM work without one.")
-	}
 	return nil
 }
 

@@ -148,7 +148,8 @@ func onJobs[S lang.Stmt](run func(*background.Runner, *stmt.Call, S) *Error) bin
 func onAnalyzer[S lang.Stmt](run func(analyzer, *stmt.Call, S) *Error) binding {
 	return on(func(s *Sessions, call *callState, st S) *Error {
 		invariants, _ := s.usersInvariants()
-		return run(analyzer{s.config, s.chosenSettings(), s.origin.Topology, invariants, s.cancelled}, call.shared(), st)
+		an := analyzer{s.config, s.chosenSettings(), s.origin.Topology, invariants, s.cancelled, &s.counterexample}
+		return run(an, call.shared(), st)
 	})
 }
 

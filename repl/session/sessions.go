@@ -71,6 +71,8 @@ type Sessions struct {
 	subscriber   *subscriber
 	enlisted     enlistState
 
+	counterexample counterexample
+
 	needsExactReplay bool          // see Tooling.SetExactReplay
 	failsOnWaits     bool          // see Tooling.FailOnWaits
 	isPlayingBack    func() bool   // see Tooling.ObservePlayback; nil without a dashboard

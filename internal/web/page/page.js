@@ -309,7 +309,7 @@ function updateTask(reported) {
 function updateView(reported) {
   view = reported;
   usesTab.onDashboard = Boolean(view.usesTab);
-  if (view.lesson) {
+  if (view.lesson && !view.lesson.isCounterexample) {
     places.set(running.fragment, view.lesson);
     places.set(fragmentOfStart, view.lesson); // the menu's link names no step
   }
@@ -337,7 +337,8 @@ async function copyLink() {
   if (running.fragment === "") return copy(url.href, "link to this page");
   if (!worker) return end("The session has ended, so it has no link.");
   const saveSession = () => send({ type: "save" });
-  if (!view.lesson || !["dash", "lesson"].includes(running.args[0] ?? "")) return saveSession();
+  if (!view.lesson || view.lesson.isCounterexample) return saveSession();
+  if (!["dash", "lesson"].includes(running.args[0] ?? "")) return saveSession();
 
   const { step } = view.lesson;
   const { files } = await decodeLink(running.fragment);

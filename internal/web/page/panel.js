@@ -231,7 +231,7 @@ function showLesson({ lesson, question, isDashboard, isPlaying }) {
   button("next").hidden = lesson.hasEnded || Boolean(isPlaying);
   fill("play", isPlaying ? "Pause" : "Play");
   button("play").hidden = lesson.hasEnded || !isDashboard;
-  button("again").hidden = !lesson.hasEnded;
+  button("again").hidden = !lesson.hasEnded || Boolean(lesson.isCounterexample);
   Object.assign(button("back"), { hidden: !isDashboard, disabled: lesson.step === 0 });
 }
 

@@ -40,7 +40,7 @@ interface Account { summary: string; steps?: string[]; rule: string; lesson: str
 interface Welcome { caption?: string[]; choices?: Offer[]; hasStopped: boolean; balances: string }
 interface Lesson {
   number: number; title: string; step: number; steps: number; answers: Record<number, string>;
-  caption?: string[]; hasEnded: boolean; isOffScript: boolean; score: string; next: string;
+  caption?: string[]; hasEnded: boolean; isOffScript: boolean; isCounterexample?: boolean; score: string; next: string;
 }
 interface Question { text: string; choices?: string[]; picked: number; answer: string; isRight: boolean; solution: string }
 interface Exercise {

@@ -146,6 +146,8 @@ type Lesson struct {
 	Next     string   `json:"next"`  // the lesson that the caption recommends
 
 	IsOffScript bool `json:"isOffScript"` // the student has changed the run
+	// IsCounterexample means that the script is EXPLORE's. The page's address does not lead to it.
+	IsCounterexample bool `json:"isCounterexample,omitempty"`
 }
 
 // AddCaption adds lines to the caption. A line that recommends a lesson sets Next instead.

@@ -74,6 +74,8 @@ func (d *Driver) Seek(step int) error {
 		return fmt.Errorf("there is no step %d: the script has %s",
 			step, phrase.Count(count, "step"))
 	}
+	// A DASHBOARD COUNTEREXAMPLE on the way opens nothing.
+	defer d.sess.Tooling().TakeCounterexample()
 	target := d.script.stmtAfterSteps(step)
 	// Go back to before the step's end, but not past d.firstUndo, where this script began. Even if
 	// the driver is at that end already, the step runs again, so that its changes are marked.
