@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"sync"
 
 	"conclave/engine"
 	"conclave/engine/tooling"
@@ -108,10 +109,18 @@ func (r *Executor) checkConstraints(c *rowChange, isKnown func(column int) bool)
 	}
 }
 
+// rowCheckers has the idle runs of CheckRow. To allocate one takes longer than most checks.
+var rowCheckers = sync.Pool{New: func() any { return new(Run) }}
+
 // CheckRow returns an error if a row that is written as keys violates NOT NULL or a CHECK. It skips the constraints
 // on a column that is not known. The job has no statement, and runs no operation.
 func CheckRow(j Job, t *schema.Table, row types.Row, isKnown func(column int) bool) *sqlerr.Error {
-	r := inspect(j)
+	run := rowCheckers.Get().(*Run)
+	defer rowCheckers.Put(run)
+	*run = Run{Job: j}
+	run.Start()
+	r := &run.Executor
+	r.isCatalogOnly = true
 	r.context.TxnStart = cmp.Or(j.Txn.Start, j.Now)
 	r.checkConstraints(&rowChange{table: t, after: row}, isKnown)
 	err, _ := r.err.(*sqlerr.Error)

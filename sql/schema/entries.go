@@ -18,7 +18,7 @@ func Covers(t *Table, i *Index, skipped uint64) bool {
 		col := &t.Columns[c]
 		isIndexed := slices.Contains(i.Columns, c)
 		isInEntry := col.inKey || isIndexed
-		canDecode := (isInEntry && isInvertible(col.Type)) || (isIndexed && isTimestamp(col.Type))
+		canDecode := (isInEntry && IsInvertible(col.Type)) || (isIndexed && isTimestamp(col.Type))
 		if skipped>>c&1 == 0 && !canDecode {
 			return false
 		}

@@ -127,9 +127,9 @@ func decimalKey(s string) string {
 	return s
 }
 
-// isInvertible reports whether a value of the kind can be recovered from its key. A key column of
+// IsInvertible reports whether a value of the kind can be recovered from its key. A key column of
 // any other kind is also stored in the row's value.
-func isInvertible(k types.Kind) bool {
+func IsInvertible(k types.Kind) bool {
 	// The kinds up to Bool are Null, Int, Text and Bool.
 	return k <= types.Bool || k == types.UUID || k == types.Date
 }
@@ -280,7 +280,7 @@ func (t *Table) decodeKeyParts(parts string, row types.Row) (rest string, ok boo
 // whether the part is valid.
 func (t *Table) decodePart(c int, text string, row types.Row) (ok bool) {
 	switch kind := t.Columns[c].Type; {
-	case !isInvertible(kind):
+	case !IsInvertible(kind):
 		return true
 	// Only an integer of several characters has a prefix to remove: see appendInt.
 	case kind != types.Int || len(text) < 2:
@@ -324,11 +324,18 @@ func (t *Table) RowSpan(key string) Span {
 
 // SpanAround returns the span of the row to which a key belongs, or else of the key alone.
 func (t *Table) SpanAround(key string) Span {
-	if t.ByColumn && strings.HasPrefix(key, t.Key.prefix) {
-		column, _ := t.decodeKey(key, make(types.Row, len(t.Columns)))
-		return PrefixSpan(strings.TrimSuffix(key, column))
+	if t.ByColumn && t.IsRowKey(key) {
+		rowKey, _ := t.SplitColumnKey(key)
+		return PrefixSpan(rowKey)
 	}
 	return Span{key, key + "\x00"}
+}
+
+// SplitColumnKey divides a key among the rows of a table with LAYOUT COLUMNS into a RowKey and the name of a column.
+func (t *Table) SplitColumnKey(key string) (rowKey, column string) {
+	var inline [8]types.Value
+	column, _ = t.decodeKey(key, slices.Grow(inline[:0], len(t.Columns))[:len(t.Columns)])
+	return strings.TrimSuffix(key, column), column
 }
 
 // OwnedKey returns the key that exists exactly if some row has the same values as row in i, a
@@ -350,8 +357,11 @@ func (t *Table) GuardKey(i *Index, row types.Row) string {
 	if i != &t.Key {
 		return t.UniqueKey(i, row)
 	}
-	return t.RowKey(row) + t.guardSuffix()
+	return t.GuardOfRow(t.RowKey(row))
 }
+
+// GuardOfRow returns the guard of the primary key of the row with a RowKey.
+func (t *Table) GuardOfRow(rowKey string) string { return rowKey + t.guardSuffix() }
 
 // guardSuffix follows the RowKey in the guard of the primary key.
 func (t *Table) guardSuffix() string {

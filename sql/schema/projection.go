@@ -17,7 +17,7 @@ const minSeekDistance = 4
 func NumLeading(t *Table, isUsed func(column int) bool) int {
 	for c := len(t.Columns) - 1; c >= 0; c-- {
 		col := &t.Columns[c]
-		if (col.inKey && !isInvertible(col.Type)) || (!col.inKey && isUsed(c)) {
+		if (col.inKey && !IsInvertible(col.Type)) || (!col.inKey && isUsed(c)) {
 			return c + 1
 		}
 	}
@@ -38,7 +38,7 @@ func DecodeLeading(t *Table, value string, row types.Row, n int, skipped uint64)
 	for c := 0; ok && c < n; c++ {
 		c += bits.TrailingZeros64(^(skipped >> c))
 		col := &t.Columns[c]
-		if col.inKey && isInvertible(col.Type) {
+		if col.inKey && IsInvertible(col.Type) {
 			continue
 		}
 		if c-next >= minSeekDistance {

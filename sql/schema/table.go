@@ -246,8 +246,11 @@ func (t *Table) DescribeValues(columns []int, row types.Row) string {
 // CheckColumns returns the columns that a CHECK constraint refers to.
 func (t *Table) CheckColumns(c Check) (columns []int) {
 	c.Expr.Find(func(e *parse.Expr) bool {
-		if i := t.Column(e.Value.S); e.IsColumn() && i >= 0 {
-			columns = Union(columns, []int{i})
+		if !e.IsColumn() {
+			return false
+		}
+		if i := t.Column(e.Value.S); i >= 0 && !slices.Contains(columns, i) {
+			columns = append(columns, i)
 		}
 		return false
 	})

@@ -119,7 +119,7 @@ func (c *Column) isPadded() bool { return c.Type == types.Char && c.Decl.Len > 0
 func (t *Table) EncodeValue(row types.Row) string {
 	b := make([]byte, 0, 1024)
 	for c, v := range row {
-		if t.Columns[c].inKey && isInvertible(v.Type) || v.Type == types.Null {
+		if t.Columns[c].inKey && IsInvertible(v.Type) || v.Type == types.Null {
 			continue
 		}
 		if len(b) > 0 {
@@ -144,7 +144,7 @@ func (t *Table) decodeValue(
 ) (rest string, ok bool) {
 	for c := from; c < len(row); c++ {
 		col := &t.Columns[c]
-		if col.inKey && isInvertible(col.Type) {
+		if col.inKey && IsInvertible(col.Type) {
 			continue
 		}
 		if value, ok = strings.CutPrefix(value, col.label); !ok {

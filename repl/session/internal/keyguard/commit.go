@@ -44,11 +44,10 @@ type rowRef struct {
 }
 
 func rowOf(table *schema.Table, key string) rowRef {
-	span := table.SpanAround(key)
-	if table.ByColumn && table.Column(key[len(span.From):]) < 0 {
-		span = schema.Span{From: key, To: key + "\x00"}
+	if k := newColumnKey(table, key); k.column >= 0 {
+		return rowRef{table, schema.PrefixSpan(k.rowKey)}
 	}
-	return rowRef{table, span}
+	return rowRef{table, schema.Span{From: key, To: key + "\x00"}}
 }
 
 // judge checks one commit.
@@ -273,7 +272,7 @@ func (j *judge) checkRow(row rowRef, written []string, w writer, earlier ...uint
 	}
 	var refusal *sqlerr.Error
 	if isByKey {
-		refusal = j.checkValues(table, written, values, after)
+		refusal = j.checkValues(row, written, values, after)
 	}
 	if isByKey && isLinked && refusal == nil {
 		refusal = j.checkChange(row, written[0], w, before, after)
@@ -289,19 +288,24 @@ func (j *judge) checkRow(row rowRef, written []string, w writer, earlier ...uint
 }
 
 // checkValues checks the types of the written keys of a row, and its NOT NULL and CHECK constraints.
-func (j *judge) checkValues(table *schema.Table, written []string, values map[string]string,
-	row rowState) *sqlerr.Error {
+func (j *judge) checkValues(row rowRef, written []string, values map[string]string, state rowState) *sqlerr.Error {
+	table := row.table
+	// checkValue checks the constraints of a whole row. Invalid columns may be under repair, one by one.
+	var columns types.Row
+	if table.ByColumn && !state.hasInvalidKey {
+		columns = state.values
+	}
 	for _, key := range written {
 		value, exists := values[key]
-		if refusal := j.checkValue(table, key, optional(value, exists)); refusal != nil {
+		k := columnKey{table, key, row.span.From, table.Column(key[len(row.span.From):])}
+		if refusal := j.checkValueIn(columns, k, optional(value, exists)); refusal != nil {
 			return refusal
 		}
 	}
-	// checkValue has checked a whole row. Invalid columns may be under repair, one by one.
-	if !table.ByColumn || row.values == nil || row.hasInvalidKey {
+	if columns == nil {
 		return nil
 	}
-	return j.checkConstraints(table, row.values, nil)
+	return j.checkConstraints(table, columns, nil)
 }
 
 // checkChange refuses a change of a row that bypasses an index or a foreign key. key is one of the written keys.

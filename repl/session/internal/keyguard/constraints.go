@@ -33,18 +33,35 @@ func (g *Guard) checkValue(table *schema.Table, key string, value *string) *sqle
 	return g.checkConstraints(table, row, nil)
 }
 
-// fitsTypes reports whether the values of a row are within the widths, lengths and scales of their columns.
+// checkValueIn is checkValue for a key of a row under LAYOUT COLUMNS. row has been decoded from all keys of that row,
+// and spares a valid value a second decoding. It may be nil.
+func (g *Guard) checkValueIn(row types.Row, k columnKey, value *string) *sqlerr.Error {
+	if row != nil && k.column >= 0 {
+		isTooWide := func(column int) bool { return !fitsType(&k.table.Columns[column], row[column]) }
+		hasValidTypes := !isTooWide(k.column) && !slices.ContainsFunc(k.table.Key.Columns, isTooWide)
+		if hasValidTypes && !contradictsKey(k.table, k.key, row) {
+			return nil
+		}
+	}
+	return g.checkValue(k.table, k.key, value)
+}
+
 func fitsTypes(table *schema.Table, row types.Row) bool {
 	for c, value := range row {
-		if value.IsNull() || table.Columns[c].Decl == types.Of(types.Int) {
-			continue
-		}
-		stored, err := types.Parse(value.String(), table.Columns[c].Decl, nil)
-		if err != nil || (value.Type == types.Numeric && stored.Canonical() != value.Canonical()) {
+		if !fitsType(&table.Columns[c], value) {
 			return false
 		}
 	}
 	return true
+}
+
+// fitsType reports whether a value is within the width, length and scale of its column.
+func fitsType(column *schema.Column, value types.Value) bool {
+	if value.IsNull() || column.Decl == types.Of(types.Int) {
+		return true
+	}
+	stored, err := types.Parse(value.String(), column.Decl, nil)
+	return err == nil && (value.Type != types.Numeric || stored.Canonical() == value.Canonical())
 }
 
 // contradictsKey reports whether a row has another primary key than the key that stores it, as after PUT t/1/id 2.
@@ -73,10 +90,7 @@ func invalidRowError(table *schema.Table, key string) *sqlerr.Error {
 
 // columnOf returns the column that a key holds under LAYOUT COLUMNS, or -1.
 func columnOf(table *schema.Table, key string) int {
-	if !table.ByColumn {
-		return -1
-	}
-	return table.Column(key[len(table.SpanAround(key).From):])
+	return newColumnKey(table, key).column
 }
 
 // checkConstraints checks NOT NULL and CHECK. If isKnown is nil, all columns are known.
@@ -86,8 +100,19 @@ func (g *Guard) checkConstraints(table *schema.Table, row types.Row, isKnown fun
 
 // columnKey is a key that holds one column of a row.
 type columnKey struct {
-	table *schema.Table
-	key   string
+	table       *schema.Table
+	key, rowKey string
+	// column is -1 if the key holds a whole row, or belongs to none.
+	column int
+}
+
+// newColumnKey describes a key among the rows of a table.
+func newColumnKey(table *schema.Table, key string) columnKey {
+	if !table.ByColumn {
+		return columnKey{table, key, key, -1}
+	}
+	rowKey, name := table.SplitColumnKey(key)
+	return columnKey{table, key, rowKey, table.Column(name)}
 }
 
 // needsRowCheck reports whether a write that checkValue allows can still leave an invalid row. written is
@@ -113,14 +138,19 @@ type knowledge func(key string, value *string) bool
 func (g *Guard) checkRows(keys []columnKey, isKnown knowledge) error {
 	isChecked := map[string]bool{}
 	for _, k := range keys {
-		rowKey := k.table.SpanAround(k.key).From
-		var err *sqlerr.Error
-		if value := g.value(k.key); isKnown(k.key, value) {
-			err = g.checkValue(k.table, k.key, value)
+		value := g.value(k.key)
+		var row types.Row
+		var isKnownColumn func(column int) bool
+		if !isChecked[k.rowKey] {
+			isChecked[k.rowKey] = true
+			row, isKnownColumn = g.readRow(k, value, isKnown)
 		}
-		if err == nil && !isChecked[rowKey] {
-			isChecked[rowKey] = true
-			err = g.checkColumns(k.table, rowKey, isKnown)
+		var err *sqlerr.Error
+		if isKnown(k.key, value) {
+			err = g.checkValueIn(row, k, value)
+		}
+		if err == nil && row != nil {
+			err = g.checkConstraints(k.table, row, isKnownColumn)
 		}
 		if err != nil && g.err == nil {
 			return err
@@ -129,31 +159,43 @@ func (g *Guard) checkRows(keys []columnKey, isKnown knowledge) error {
 	return g.err
 }
 
-// checkColumns checks NOT NULL and CHECK for one row under LAYOUT COLUMNS.
-func (g *Guard) checkColumns(table *schema.Table, rowKey string, isKnown knowledge) *sqlerr.Error {
+// readRow returns the row of a written key, which has a value or nil. It returns nil if the row has no constraints to
+// satisfy. isKnownColumn is as in checkConstraints.
+func (g *Guard) readRow(written columnKey, writtenValue *string, isKnown knowledge) (
+	row types.Row, isKnownColumn func(column int) bool,
+) {
+	table := written.table
 	pairs := make([]engine.Pair, 0, len(table.Columns))
 	var unknown []int
 	for column := range table.Columns {
-		key := rowKey + table.Columns[column].Name
-		value := g.value(key)
+		isKey := slices.Contains(table.Key.Columns, column)
+		key, value := written.key, writtenValue
+		if column != written.column {
+			// The written key shows that the row exists, and spells its primary key.
+			if isKey && writtenValue != nil && schema.IsInvertible(table.Columns[column].Type) {
+				continue
+			}
+			key = written.rowKey + table.Columns[column].Name
+			value = g.value(key)
+		}
 		if value != nil {
 			pairs = append(pairs, engine.Pair{Key: key, Value: *value})
 		}
-		if !slices.Contains(table.Key.Columns, column) && !isKnown(key, value) {
+		if !isKey && !isKnown(key, value) {
 			unknown = append(unknown, column)
 		}
 	}
 	if len(pairs) == 0 {
-		return nil // the row has been deleted
+		return nil, nil // the row has been deleted
 	}
-	row := make(types.Row, len(table.Columns))
+	row = make(types.Row, len(table.Columns))
 	if _, isValid := table.DecodeRow(pairs, row); !isValid {
-		return nil // another column was invalid already, and the user may be repairing them one by one
+		return nil, nil // if another column was invalid already, the user may be repairing them one by one
 	}
 	if unknown == nil {
-		return g.checkConstraints(table, row, nil)
+		return row, nil
 	}
-	return g.checkConstraints(table, row, func(column int) bool { return !slices.Contains(unknown, column) })
+	return row, func(column int) bool { return !slices.Contains(unknown, column) }
 }
 
 // RowCheck is the last part of a statement that writes columns of rows. It runs in the statement's transaction,
@@ -211,10 +253,11 @@ func linkedKeys(written []columnKey) (linked []string) {
 		isWritten[k.key] = true
 	}
 	for _, k := range written {
-		rowKey := k.table.SpanAround(k.key).From
-		for _, column := range exec.WrittenColumns(k.table, []int{k.table.Column(k.key[len(rowKey):])}) {
-			key := rowKey + k.table.Columns[column].Name
-			if !isWritten[key] && !slices.Contains(k.table.Key.Columns, column) {
+		for _, column := range exec.WrittenColumns(k.table, []int{k.column}) {
+			if column == k.column || slices.Contains(k.table.Key.Columns, column) {
+				continue
+			}
+			if key := k.rowKey + k.table.Columns[column].Name; !isWritten[key] {
 				isWritten[key] = true
 				linked = append(linked, key)
 			}

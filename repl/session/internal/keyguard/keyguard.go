@@ -48,6 +48,8 @@ type Guard struct {
 	tables []*schema.Table
 	// columns has the written keys whose rows must be checked after the writes.
 	columns []columnKey
+	// isStep is set by AdmitStep, whose checks also read the value of the last write.
+	isStep bool
 	// err is the first failure to read an external store.
 	err error
 }
@@ -73,6 +75,7 @@ func (g Guard) Admit(ops []engine.Op, rowCheck *RowCheck) error {
 // Its compensation runs at some later time, so it is refused now only for faults that do not depend on the data.
 // The others, such as the result of its INCR, are found at its commit.
 func (g Guard) AdmitStep(writes, compensation []engine.Op) error {
+	g.isStep = true
 	if err := g.checkAll(writes, false); err != nil {
 		return err
 	}
@@ -93,7 +96,8 @@ func (g *Guard) checkAll(ops []engine.Op, isLater bool) error {
 		if err := g.check(&ops[i], isLater); err != nil {
 			return err
 		}
-		if g.tables != nil {
+		isReadLater := i < len(ops)-1 || g.isStep
+		if g.tables != nil && isReadLater {
 			if g.written == nil {
 				g.written = map[string]*string{}
 			}

@@ -58,10 +58,10 @@ func (g *Guard) checkRow(table *schema.Table, op *engine.Op, isLater bool) *sqle
 		bypassed = rowChange(table, op.Key, op.Old, after).bypassed(table)
 	}
 	if bypassed == "" {
-		if column := columnOf(table, op.Key); needsRowCheck(table, column, op) {
-			g.columns = append(g.columns, columnKey{table, op.Key})
+		if k := newColumnKey(table, op.Key); needsRowCheck(table, k.column, op) {
+			g.columns = append(g.columns, k)
 			// The sum of an INCR is checked with its row.
-			if op.Kind == engine.OpIncr && table.Columns[column].Type == types.Int {
+			if op.Kind == engine.OpIncr && table.Columns[k.column].Type == types.Int {
 				return nil
 			}
 		}
