@@ -20,7 +20,10 @@ var locksRows = TxnOptions{Isolation: ReadCommitted, Pessimistic: true, Node: "n
 func doAsServer(t *Txn, op Op) func() (Result, bool) { return doWithParent(t, op, "") }
 
 func doWithParent(t *Txn, op Op, parent string) func() (Result, bool) {
-	done, ticket, _ := t.Do(&op, parent)
+	return pollOf(t.Do(&op, parent))
+}
+
+func pollOf(done *Result, ticket *Ticket, _ int64) func() (Result, bool) {
 	if ticket == nil {
 		result := *done
 		return func() (Result, bool) { return result, true }
@@ -156,8 +159,39 @@ func TestGrantReplacesRead(t *testing.T) {
 	}
 }
 
-func lockRowAndGuard(key string) Op {
-	return Op{Kind: OpGet, Key: key, Lock: Exclusive, IfLocked: NoWait, Part: FirstPart}
+// lockRows returns the operation for Tooling.LockBatch.
+func lockRows(keys ...string) Op {
+	op := view.BatchedRead(keys)
+	op.Lock, op.IfLocked, op.Part = Exclusive, NoWait, FirstPart
+	return op
+}
+
+// doWithGuard starts the operation of lockRows, and locks a guard with it.
+func doWithGuard(t *Txn, op Op, guard string) func() (Result, bool) {
+	return pollOf(Tooling{}.LockBatch(t, &op, append(slices.Clone(*op.Keys), guard)))
+}
+
+// Rule L9: a batch returns what a read of each key would, with one request.
+func TestLockBatchReadsItsKeys(t *testing.T) {
+	h := newHarness(t, Options{})
+	h.store("za", "1", "zb", "2", "zc", "3", "zd", "4")
+	x := h.begin(locksRows)
+	doAsServer(x, Op{Kind: OpPut, Key: "zb", Value: "own"})
+	doAsServer(x, Op{Kind: OpDelete, Key: "zc"})
+	other := h.begin(locksRows)
+	doAsServer(other, Op{Kind: OpDelete, Key: "zd"})
+	doAsServer(other, Op{Kind: OpPut, Key: "za", Value: "new"})
+	doAsServer(other, Op{Kind: OpCommit})
+	h.advance(time.Second)
+	before := h.Counters().Messages
+	got, _ := doWithGuard(x, lockRows("za", "zb", "zc", "zd", "ze"), "za#key")()
+	if sent := h.Counters().Messages - before; fmt.Sprint(got.Pairs) != "[{za new} {zb own}]" || sent != 2 {
+		t.Errorf("got %v and %v after %d messages", got.Pairs, got.Err, sent)
+	}
+	got, _ = doWithGuard(x, lockRows("ann", "zf"), "ann#key")()
+	if !errors.Is(got.Err, ErrLocked) || h.isLocked("ann") || !h.isLocked("ze") {
+		t.Errorf("a batch over two ranges: got %v", got.Err)
+	}
 }
 
 // Rule L9: one request locks both a row and its guard, or neither, and never waits.
@@ -182,11 +216,10 @@ func TestLockTakesGuard(t *testing.T) {
 		doAsServer(other, test.other)
 		doAsServer(x, test.own)
 		doAsServer(x, Op{Kind: OpSavepoint, Key: "s", NoLock: true})
-		got, isDone := doWithParent(x, lockRowAndGuard(row), guard)()
-		e, _ := got.Err.(*Error)
-		isRefused := e != nil && e.Kind == ErrLocked && e.Key == guard
-		if !isDone || isRefused == test.isGranted || (got.Value == "1") != test.isGranted {
-			t.Errorf("%s: got %q and %v; done is %v", test.name, got.Value, got.Err, isDone)
+		got, isDone := doWithGuard(x, lockRows(row), guard)()
+		isRefused := errors.Is(got.Err, ErrLocked)
+		if !isDone || isRefused == test.isGranted || (fmt.Sprint(got.Pairs) == "[{zoe 1}]") != test.isGranted {
+			t.Errorf("%s: got %v and %v; done is %v", test.name, got.Pairs, got.Err, isDone)
 		}
 		doAsServer(other, Op{Kind: OpRollback})
 		locks := func() (modes []string) {
@@ -235,7 +268,7 @@ type incrementer struct {
 
 // nextRead returns either form of a read that locks the next key and its parent.
 func (c *incrementer) nextRead(random *rand.Rand) Op {
-	return []Op{lockRow(c.keys[0]), lockRowAndGuard(c.keys[0])}[random.IntN(2)]
+	return []Op{lockRow(c.keys[0]), lockRows(c.keys[0])}[random.IntN(2)]
 }
 
 // step starts the next operation if the last is done. It returns the result of a COMMIT.
@@ -263,7 +296,7 @@ func (c *incrementer) step(h *harness, random *rand.Rand) (commit *Result) {
 		c.txn = nil
 		return nil
 	case c.parent != "" && errors.Is(last.Err, ErrLocked): // the parent is in another range, or a key is not free
-		c.op.IfLocked = 0
+		c.op = Op{Kind: OpGet, Key: c.op.Key, Lock: Exclusive}
 	case last.Err != nil:
 		c.op = Op{Kind: OpRollback}
 	case c.op.Lock == Exclusive:
@@ -278,10 +311,14 @@ func (c *incrementer) step(h *harness, random *rand.Rand) (commit *Result) {
 	default:
 		c.op = Op{Kind: OpCommit}
 	}
-	if c.parent = ""; c.op.Kind == OpScan && last.Err == nil {
-		c.parent = c.op.Key[:1]
-	} else if c.op.IfLocked == NoWait {
+	c.parent = ""
+	if c.op.Keys != nil {
 		c.parent = c.op.Key + "#key"
+		c.poll = doWithGuard(c.txn, c.op, c.parent)
+		return nil
+	}
+	if c.op.Kind == OpScan && last.Err == nil {
+		c.parent = c.op.Key[:1]
 	}
 	c.poll = doWithParent(c.txn, c.op, c.parent)
 	return nil

@@ -28,7 +28,7 @@ type predicate struct {
 	subqueryTerms *resolvedTerms
 	// candidates is set if the rows that the statement selects are read again under a lock.
 	candidates *lockCandidates
-	// probes is set if the scan fills the hash table of a semi-join.
+	// probes is that of the scan, and may be nil.
 	probes *probes
 	// skippingStatement is the text of the statement, if mayBeSkipped is true of the scan. Otherwise it is "".
 	skippingStatement string
@@ -64,6 +64,11 @@ type slotValue struct {
 	value types.Value
 }
 
+// needsRowFilter reports whether the statement may read keys with the scan that do not matter.
+func (s *scan) needsRowFilter(r *Executor) bool {
+	return s.needsFilter || s.probes != nil || s.isRelocked() || r.mayBeSkipped(s)
+}
+
 // rowFilter returns the filter for the reads of a scan, or nil if all its keys matter.
 func (r *Executor) rowFilter(s *scan) engine.RowFilter {
 	terms := s.Filter
@@ -72,14 +77,16 @@ func (r *Executor) rowFilter(s *scan) engine.RowFilter {
 		subqueryTerms = s.subqueryTerms(r)
 		terms = slices.DeleteFunc(slices.Clone(terms), needsRun)
 	}
-	probes := r.probesOf(s.Relation)
-	hasTerms := len(terms) > 0 || subqueryTerms != nil || probes != nil
+	hasTerms := len(terms) > 0 || subqueryTerms != nil || s.probes != nil
 	if !hasTerms && !s.isRelocked() && !r.mayBeSkipped(s) {
 		return nil
 	}
 	p := r.newPredicate(s.Relation, terms)
 	p.subqueryTerms = subqueryTerms
-	p.probes = probes
+	if s.probes != nil {
+		p.probes = s.probes
+		p.outer = append(p.outer, s.probes.outer...) // so that a matcher has these slots
+	}
 	p.candidates = s.lockCandidates
 	if r.mayBeSkipped(s) {
 		p.skippingStatement = r.Statement.Text

@@ -175,7 +175,7 @@ func (rec *lockRecorder) appendColumns(columns []int, e *bind.Expr) []int {
 
 // recordRow records that the row in the slots has reached the lock.
 func (rec *lockRecorder) recordRow(r *Executor) {
-	rec.resolveJoins()
+	rec.resolveJoins(r)
 	row := r.row(rec.relation.Range)
 	key := rec.relation.Table.RowKey(row)
 	rec.reached.add(key)
@@ -197,15 +197,15 @@ func (rec *lockRecorder) recordRow(r *Executor) {
 }
 
 // recordEnd records that the lock has exhausted its input.
-func (rec *lockRecorder) recordEnd() {
-	rec.resolveJoins()
+func (rec *lockRecorder) recordEnd(r *Executor) {
+	rec.resolveJoins(r)
 	rec.last = nil
 }
 
 // resolveJoins keeps the keys of the joins, which have finished before the lock gets its first row.
-func (rec *lockRecorder) resolveJoins() {
+func (rec *lockRecorder) resolveJoins(r *Executor) {
 	for _, j := range rec.joins {
-		rec.joinTerms.addJoin(j, rec.relation.Range)
+		rec.joinTerms.addJoin(r, j, rec.relation.Range)
 	}
 	rec.joins = nil
 }

@@ -69,7 +69,7 @@ func (m *matcher) test(p *predicate, key string, value *string) (row types.Row, 
 		return nil, true
 	}
 	r := m.load(p, row)
-	isMatch = r.allTrue(p.terms) && p.subqueryTerms.allTrue(r) && p.probes.dependOn(r, key)
+	isMatch = p.probes.dependOn(r, key) && r.allTrue(p.terms) && p.subqueryTerms.allTrue(r)
 	if isMatch && p.candidates != nil {
 		isMatch = p.candidates.joinTerms.allTrue(r)
 	}

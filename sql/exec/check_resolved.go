@@ -102,10 +102,20 @@ func (t *resolvedTerms) addTerm(r *Executor, term *bind.Expr, row bind.Range) (i
 }
 
 // addJoin adds the equalities of an inner join that has the row on its left side.
-func (t *resolvedTerms) addJoin(j *join, row bind.Range) {
+func (t *resolvedTerms) addJoin(r *Executor, j *join, row bind.Range) {
+	if !j.isBuilt || j.isOnTrial {
+		return
+	}
+	numBefore := len(t.memberships)
 	for i, key := range j.LeftKeys {
-		if j.isBuilt && key.Reads(row) {
+		if key.Reads(row) {
 			t.addMembership(key, row, j.keys, i)
+		}
+	}
+	if j.probes != nil && len(t.memberships) > numBefore {
+		j.probes.rightKeys = new(hashTable[bool])
+		for _, key := range j.keys {
+			j.probes.rightKeys.set(r, key, true)
 		}
 	}
 }

@@ -59,7 +59,7 @@ func (r *Executor) locksOneRow(n plan.Node) (isDirect bool) {
 // Parent returns the key that the latest operation must lock too, as engine.Txn.Do describes, or "".
 func (r *Executor) Parent() string {
 	if r.parent == nil {
-		return r.guard
+		return ""
 	}
 	return r.parent.Name
 }

@@ -66,7 +66,9 @@ func (c *recheck) findPartner(r *Executor, e *bind.Expr) bool {
 		r.subqueries[id].input = nil
 	}
 	c.swapVersions(r)
-	c.hasPartner = r.eval(e).IsTrue() && !r.halted
+	// A semi-join would not fill the slots.
+	result := r.subquery(e.Query, 1)
+	c.hasPartner = result != nil && len(result.rows) > 0
 	c.swapVersions(r)
 	return c.hasPartner
 }

@@ -76,7 +76,7 @@ func (r *Executor) mayHaveMissedRow() bool {
 // the second request does not wait: if it is refused, the first lock is released, and the two swap. A
 // shared store cannot release a single lock, so there both requests wait.
 //
-// Usually both keys are free. The server therefore first asks for them in one request, which does not wait.
+// Usually both keys are free. The server therefore first asks for them as a batch of two (lock_batch.go).
 type lockOrder struct {
 	swaps           int
 	hasAskedForBoth bool
@@ -86,16 +86,14 @@ type lockOrder struct {
 const maxSwaps = 16
 
 // lockBoth queues the exclusive locks of a guard and of the row with a key.
-func (o *lockOrder) lockBoth(r *Executor, guard engine.Op, key string) {
-	row := engine.Op{Kind: engine.OpGet, Key: key, Lock: engine.Exclusive}
-	r.triesLock = true
-	if !o.hasAskedForBoth && r.isOnServer() && r.hasStatementSnapshots() {
+func (o *lockOrder) lockBoth(r *Executor, t *schema.Table, guard engine.Op, key string) {
+	if !o.hasAskedForBoth && r.mayLockBatch(t) {
 		o.hasAskedForBoth = true
-		row.Part, row.IfLocked = engine.FirstPart, engine.NoWait
-		r.enqueue(row)
-		r.guard = guard.Key
+		r.enqueueLockBatch([]string{key, guard.Key}, 1)
 		return
 	}
+	row := engine.Op{Kind: engine.OpGet, Key: key, Lock: engine.Exclusive}
+	r.triesLock = true
 	first, second := guard, row
 	if o.swaps%2 == 1 {
 		first, second = second, first

@@ -12,6 +12,8 @@ type hashTable[V any] struct {
 	byNumber   map[int64]V
 	byString   map[string]V
 	byEncoding map[string]V
+	// expectedSize is an estimate of the number of keys, or 0.
+	expectedSize int
 }
 
 // onlyValue returns the canonical form of a key's value. It returns NULL unless there is exactly one value.
@@ -41,7 +43,10 @@ func (h *hashTable[V]) set(r *Executor, key []types.Value, value V) {
 	v := onlyValue(key)
 	switch {
 	case !v.IsNull() && v.S == "":
-		lazymap.Set(&h.byNumber, v.N, value)
+		if h.byNumber == nil {
+			h.byNumber = make(map[int64]V, h.expectedSize)
+		}
+		h.byNumber[v.N] = value
 	case !v.IsNull() && v.N == 0:
 		lazymap.Set(&h.byString, v.S, value)
 	default:
@@ -59,9 +64,7 @@ type rowBuckets struct {
 
 func newRowBuckets(r *Executor, rows []types.Row, column int) rowBuckets {
 	var b rowBuckets
-	if len(rows) > 0 && rows[0][column].Type == types.Int {
-		b.groups.byNumber = make(map[int64]int32, len(rows))
-	}
+	b.groups.expectedSize = len(rows)
 	groups, counts := make([]int32, len(rows)), make([]int32, 0, len(rows))
 	for i, row := range rows {
 		key := row[column : column+1]

@@ -50,6 +50,7 @@ func passDemand(o operator, d demand) {
 	case *distinct:
 		passDemand(o.input, indirect)
 	case *join:
+		o.isBelowLimit = true
 		passDemand(o.left, indirect)
 	}
 }

@@ -32,6 +32,12 @@ type join struct {
 	lookup  operator // the matches of the left row, if they are looked up
 
 	ahead *rowsAhead // see readAhead
+	hashTrial
+	isBelowLimit bool
+	// hasFailed is set if a condition has failed on a row that the lookups need not reach. They then go on.
+	hasFailed bool
+	// probes is that of the right side. After a swap, leftProbes takes its place. Both may be nil.
+	probes, leftProbes *probes
 
 	right     operator // fills the hash table
 	hasRight  bool     // the slots hold a right row that is not yet in it
@@ -84,8 +90,10 @@ func (j *join) next(r *Executor) bool {
 			return true
 		}
 	}
-	return (j.Kind == "RIGHT" || j.Kind == "FULL") && j.nextUnmatched(r)
+	return j.returnsUnmatchedRight() && j.nextUnmatched(r)
 }
+
+func (j *join) returnsUnmatchedRight() bool { return j.Kind == "RIGHT" || j.Kind == "FULL" }
 
 // advance moves to the next left row.
 func (j *join) advance(r *Executor) bool {
@@ -95,10 +103,22 @@ func (j *join) advance(r *Executor) bool {
 	previous := j.lookup
 	j.hasLeft, j.matched, j.lookup, j.candidate = true, false, nil, -1
 	j.lookups++
-	if j.Lookup != nil && (j.Right == nil || j.lookups <= maxLookups || j.hasTooManyPairs()) {
+	if j.Lookup != nil && j.prefersLookup(r) {
 		j.lookup = r.reopen(previous, j.Lookup)
 	}
 	return true
+}
+
+// prefersLookup reports whether the matches of the new left row are looked up.
+func (j *join) prefersLookup(r *Executor) bool {
+	if j.Right == nil || j.hasFailed || j.hasTooManyPairs() {
+		return true
+	}
+	if j.lookups > maxLookups {
+		return false
+	}
+	j.maybeStartTrial(r)
+	return !j.isOnTrial
 }
 
 // hasTooManyPairs reports whether lookups are cheaper than testing each row of the right side.
@@ -109,20 +129,26 @@ func (j *join) hasTooManyPairs() bool {
 // match finds the next right row that matches the left one.
 func (j *join) match(r *Executor) bool {
 	if j.lookup != nil {
-		return j.lookup.next(r)
+		hasRow := j.lookup.next(r)
+		j.hasReachedTable = j.hasReachedTable || r.halted
+		return hasRow
 	}
 	if j.candidate < 0 {
-		if j.build(r); r.halted {
+		var key types.Row
+		if j.build(r) {
+			key = r.evalAll(j.LeftKeys)
+		}
+		if r.halted && j.Lookup != nil && r.clearErrorOfRow() {
+			j.hasFailed, j.isBuilt = true, false
+		}
+		if r.halted {
 			return false
 		}
 		if !j.isBuilt || j.hasTooManyPairs() {
 			j.lookup = r.open(j.Lookup)
 			return j.lookup.next(r)
 		}
-		key := r.evalAll(j.LeftKeys)
-		if r.halted {
-			return false
-		}
+		j.probes.add(r, key, noWitness)
 		j.candidate = int(j.chains.get(r, key)[0])
 	}
 	for j.candidate > 0 && r.tick() {
@@ -148,19 +174,24 @@ func (j *join) build(r *Executor) bool {
 		return true
 	}
 	if j.right == nil {
-		j.right = r.open(j.Right)
-		j.kept = usedSlots(j.right, j.RightSlots)
+		j.setRight(r, r.open(j.Right))
 	}
 	right, isScan := j.right.(*scan)
-	if isScan && j.Lookup != nil && j.LeftKeys != nil {
+	hasQuota := j.Lookup != nil && j.LeftKeys != nil && !j.isOnTrial
+	if isScan && hasQuota {
 		right.setQuota(r, growthOf(j.left))
 	}
 	for !j.hasTooManyPairs() && (j.hasRight || j.right.next(r)) {
+		if isScan && j.rows == nil {
+			j.chains.expectedSize = right.numFetched()
+			j.rows = make([]joinRow, 0, right.numFetched())
+		}
 		key := r.evalAll(j.RightKeys)
 		j.hasRight = r.halted
 		if r.halted {
 			return false
 		}
+		j.leftProbes.add(r, key, noWitness)
 		// A NULL key matches nothing, so its row joins no chain. A FULL join still returns it.
 		j.rows = appendDoubling(j.rows, joinRow{row: r.gather(j.kept)})
 		if slices.Contains(key, null) {
@@ -177,8 +208,30 @@ func (j *join) build(r *Executor) bool {
 		}
 		j.chains.set(r, key, [2]int32{chain[0], int32(len(j.rows))})
 	}
+	if j.hasTrialOverflowed(r, right) {
+		j.right = nil
+		return false
+	}
 	j.isBuilt = !r.halted && !(isScan && right.isPaused)
 	return j.isBuilt
+}
+
+// setRight sets the operator that fills the hash table.
+func (j *join) setRight(r *Executor, right operator) {
+	j.right, j.kept = right, usedSlots(right, j.RightSlots)
+	j.probes = j.newProbes(r, right)
+}
+
+// newProbes gives probes to the operator of the right side, unless all its rows matter.
+func (j *join) newProbes(r *Executor, right operator) *probes {
+	if j.RightKeys == nil || j.returnsUnmatchedRight() {
+		return nil
+	}
+	p := attachProbes(right, j.RightKeys)
+	if s, isScan := right.(*scan); isScan && p != nil {
+		p.setTerms(r, j.Terms, s.Range)
+	}
+	return p
 }
 
 // usedSlots returns the slots that an operator fills, without the columns that it skips because the statement

@@ -74,5 +74,6 @@ func (j *join) readAhead(r *Executor) {
 	if j.Kind == "LEFT" {
 		swapped.Kind = "RIGHT"
 	}
-	*j = join{Join: swapped, left: r.open(j.Right), right: a, kept: a.slots}
+	left := r.open(j.Right)
+	*j = join{Join: swapped, left: left, right: a, kept: a.slots, leftProbes: j.newProbes(r, left)}
 }

@@ -33,7 +33,7 @@ func (s *scan) growth() float64 {
 		return unknownGrowth
 	}
 	in := &s.reader
-	total := s.numTested + len(in.pairs) + len(in.rowKeys) + len(in.entries) + len(s.fromCopy.rows)
+	total := s.numFetched()
 	if len(in.spans) > 0 || in.walker != nil || s.merge != nil {
 		total *= 5 // the next page is four times as large
 	}
@@ -42,6 +42,12 @@ func (s *scan) growth() float64 {
 		growth = min(growth, 1+(float64(l.count)+float64(l.offset))/float64(max(l.numTaken, 1)))
 	}
 	return max(growth, 1)
+}
+
+// numFetched returns the number of rows that the scan has found so far, whether or not it has tested them.
+func (s *scan) numFetched() int {
+	in := &s.reader
+	return s.numTested + len(in.pairs) + len(in.rowKeys) + len(in.entries) + len(s.fromCopy.rows)
 }
 
 // setQuota gives its quota to a scan that fills a hash table. growth is that of the outer rows.

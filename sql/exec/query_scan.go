@@ -26,6 +26,7 @@ type scan struct {
 	// unresolved has the terms of the filter that resolveSubqueries has yet to add.
 	unresolved []*bind.Expr
 	hasMatched bool
+	probes     *probes // set if the scan is the inner side of a hash join or a semi-join
 	demand     demand
 
 	alternative int // the element of Alternatives that the reader reads
@@ -84,6 +85,8 @@ func (r *Executor) openScan(n *plan.Scan) *scan {
 
 func (s *scan) isRelocked() bool { return s.lockCandidates != nil }
 
+func (s *scan) isOnOptionalTrial() bool { return s.trial != nil && s.trial.isOptional }
+
 // skipUnusedColumns tells the reader which columns the statement does not read.
 func (s *scan) skipUnusedColumns(r *Executor) {
 	in, t := &s.reader, s.Table
@@ -136,7 +139,7 @@ func (s *scan) choose(r *Executor) {
 	}
 	if s.Candidates != nil && !r.Catalog.Shared {
 		if s.dive.limit == 0 && canLimitReads(s.Scan) {
-			s.trial = &trial{reader: *in}
+			s.trial = &trial{reader: *in, maxKeys: trialLimit}
 			return
 		}
 		chosen := s.dive.choose(r, s)
@@ -199,12 +202,12 @@ func (s *scan) start(r *Executor) {
 	in.isUnordered = s.IsUnordered
 	if !s.IsKeyOrdered(t) && !s.IsUnordered {
 		s.copy = new(tableCopy)
-	} else if s.StopsEarly && !r.Catalog.Shared {
+	} else if s.StopsEarly && !r.Catalog.Shared && !s.isOnOptionalTrial() {
 		in.page = pageSize
 	}
 	in.pageForServer(r)
 	s.isStarted = !r.halted
-	if !in.takesLocks && (s.needsFilter || s.isRelocked() || r.mayBeSkipped(s)) {
+	if !in.takesLocks && s.needsRowFilter(r) {
 		in.filter = r.rowFilter(s)
 	}
 	in.allowStop(r, s.Scan)
@@ -250,7 +253,7 @@ func (s *scan) startWalk(r *Executor) {
 	if r.halted || r.Inspects() {
 		return
 	}
-	if s.needsFilter || s.isRelocked() || r.mayBeSkipped(s) {
+	if s.needsRowFilter(r) {
 		in.filter = r.rowFilter(s)
 	}
 	s.applyDemand(r)
@@ -341,6 +344,7 @@ type lock struct {
 	recheck
 	keyShare
 	lockOrder
+	batch lockBatch // see lockAhead
 
 	recorders []lockRecorder
 	// picksByOrder is set if a LIMIT or an OFFSET may select rows by their position in the input.
@@ -407,6 +411,10 @@ func (r *Executor) openLock(n *plan.Lock) operator {
 		// versions into the same slots, so let the join finish first.
 		l.input.operator = &buffer{input: in, slots: n.Slots}
 	}
+	hasOneRow := s != nil && s.IsPointLookup() && s.IsOneSpan()
+	if !hasOneRow && l.mayLockAhead(r) {
+		l.input.operator = &lockAhead{lock: l, input: l.input.operator}
+	}
 	return l
 }
 
@@ -433,7 +441,7 @@ func (l *lock) peek(r *Executor) bool {
 		if hasRow {
 			l.recorders[i].recordRow(r)
 		} else if !r.halted {
-			l.recorders[i].recordEnd()
+			l.recorders[i].recordEnd(r)
 		}
 	}
 	return hasRow
@@ -470,10 +478,11 @@ func (l *lock) next(r *Executor) bool {
 // and halts the run, and the second reports whether the row still exists.
 func (l *lock) lockCurrentRow(r *Executor, rel *bind.Relation) bool {
 	t, row := rel.Table, r.row(rel.Range)
-	isGranted := l.isWaiting && !l.mustAskAgain(r)
+	isGranted := l.batch.supply(r, t, row) || (l.isWaiting && !l.mustAskAgain(r))
 	l.isWaiting = !isGranted
 	if isGranted {
 		// Copy the row into the spare capacity of the stack, to avoid an allocation.
+		r.stack = slices.Grow(r.stack, len(row))
 		before := append(r.stack, row...)[len(r.stack):]
 		exists := r.takeRow(t, row, rel.Range) && !r.wasReplaced(t, row)
 		if !exists || l.KeyOnly {
@@ -493,7 +502,7 @@ func (l *lock) lockCurrentRow(r *Executor, rel *bind.Relation) bool {
 		if l.NoWait || l.Skip {
 			op.IfLocked = engine.NoWait
 		} else if mode == engine.Exclusive && !t.ByColumn && !r.Catalog.Shared {
-			l.lockBoth(r, op, t.RowKey(row))
+			l.lockBoth(r, t, op, t.RowKey(row))
 			return false
 		}
 		r.enqueue(op)

@@ -15,7 +15,7 @@ import (
 // have returned what they would have without it, and the scan goes on. Otherwise it has overflowed: it
 // discards them, and the plan for large tables takes its place.
 
-// trialLimit is the number of keys at which a scan on trial overflows.
+// trialLimit is the usual number of keys at which a scan on trial overflows.
 const trialLimit = 64
 
 // trial is the state of a scan with such a limit. The trial ends at the scan's first row.
@@ -24,6 +24,10 @@ type trial struct {
 	// endsScan is set if the operator above replaces a scan that has overflowed. Otherwise the scan
 	// chooses among its candidates.
 	endsScan bool
+	// isOptional is set if the statement may need none of the rows. The scan then reads them all before it
+	// returns the first, and overflows where it would wait.
+	isOptional bool
+	maxKeys    int
 	// limit is that of the queued scans of the index. It is 0 if there are none.
 	limit    int
 	numKeys  int // what the earlier scans of the index have returned
@@ -38,7 +42,7 @@ func (r *Executor) openOnTrial(n *plan.Scan) *scan {
 		return nil
 	}
 	s := r.openScan(n)
-	s.trial = &trial{reader: s.reader, endsScan: true}
+	s.trial = &trial{reader: s.reader, endsScan: true, maxKeys: trialLimit}
 	return s
 }
 
@@ -68,11 +72,16 @@ func (s *scan) readOnTrial(r *Executor) bool {
 func (t *trial) limitReads(r *Executor, index *schema.Index) {
 	for i := range r.ops {
 		op := &r.ops[i]
+		if t.isOptional {
+			// The refusal of a later part would release the locks that the statement has taken so far.
+			op.IfLocked, op.Part = engine.NoWait, engine.FirstPart
+			r.isCounting = true
+		}
 		if op.Kind != engine.OpScan || op.Keys != nil || !strings.HasPrefix(op.Key, index.Prefix()) {
 			continue
 		}
-		if op.Limit == 0 || op.Limit > trialLimit {
-			op.Limit = trialLimit
+		if op.Limit == 0 || op.Limit > t.maxKeys {
+			op.Limit = t.maxKeys
 		}
 		t.limit = op.Limit
 		partial, isPartial := op.Filter.(*tooling.PartialRead)
@@ -86,24 +95,30 @@ func (t *trial) limitReads(r *Executor, index *schema.Index) {
 
 // receive counts the keys that the queued scans have returned, and reports whether they are too many.
 func (t *trial) receive(r *Executor) (hasOverflowed bool) {
+	if t.isOptional && r.wasRefused {
+		r.wasRefused = false
+		return true
+	}
 	if t.limit == 0 {
-		return t.numSpans >= trialLimit
+		return t.numSpans >= t.maxKeys
 	}
 	t.numKeys += len(r.pairs)
-	hasOverflowed = len(r.pairs) >= t.limit || t.numKeys >= trialLimit
+	hasOverflowed = len(r.pairs) >= t.limit || t.numKeys >= t.maxKeys
 	t.limit = 0
 	return hasOverflowed
 }
 
 // abandonTrial discards what the scan has read, also for CHECK, and returns it to its start.
 func (s *scan) abandonTrial(r *Executor) {
-	t, demand := s.trial, s.demand
+	t := s.trial
+	demand, probes := s.demand, s.probes
 	for _, read := range t.reads {
 		*read = *unusedRead(schema.PrefixSpan(s.Table.Name))
 	}
 	r.pairs = r.inline.pairs[:0]
 	*s = scan{Scan: s.Scan, reader: t.reader, lockCandidates: s.lockCandidates, unresolved: s.unresolved}
-	s.hasOverflowed, s.demand = true, demand
+	s.hasOverflowed = true
+	s.demand, s.probes = demand, probes
 	// The scan's own access has been counted up to the first limit of a dive.
 	s.dive = dive{limit: firstDiveLimit, position: 1}
 }

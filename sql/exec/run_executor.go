@@ -90,8 +90,8 @@ type batchMode struct {
 	locksAdvisory bool
 	triesLock     bool // a lock that is not free is no error
 	isCounting    bool // a read that would have to wait is no error
-	// guard, if not empty, is a key that the only operation locks too; see Parent.
-	guard string
+	// lockedKeys is set if the only operation is that of enqueueLockBatch.
+	lockedKeys []string
 }
 
 var defaultEnv builtin.Env

@@ -56,6 +56,9 @@ type referenceTask struct {
 	seen     map[string]bool      // the keys of the children in the transaction's own view
 	isLocked bool                 // the first of children is locked, and has been read again
 	values   types.Row            // the new values of its foreign key, as far as they are computed
+	// batch is the attempt to lock the first numBatched of children at once.
+	batch      lockBatch
+	numBatched int
 	// reader finds the children in the transaction's own view. It is nil once it is exhausted.
 	reader *reader
 	// latest finds the children that were committed since. It is used only with a fixed snapshot.
@@ -491,6 +494,9 @@ func (task *referenceTask) findChildren(r *Executor) bool {
 // references a removed key, the task fails or applies its action.
 func (task *referenceTask) handleChildren(r *Executor) {
 	for ; len(task.children) > 0; task.children = task.children[1:] {
+		if task.lockChildrenAhead(r); r.halted {
+			return
+		}
 		child := task.children[0]
 		task.isLocked = task.isLocked || task.lockChild(r, child)
 		if task.isLocked {
@@ -500,6 +506,7 @@ func (task *referenceTask) handleChildren(r *Executor) {
 			return
 		}
 		task.isLocked = false
+		task.numBatched--
 		task.values = task.values[:0]
 	}
 	for _, c := range task.cascaded {
@@ -508,10 +515,30 @@ func (task *referenceTask) handleChildren(r *Executor) {
 	task.cascaded = nil
 }
 
-// lockChild takes two calls. The first queues the lock. The second reads the latest version into child, and
-// reports whether there is one.
+// lockChildrenAhead tries to lock the next children at once, when those of the last batch are done. It can halt the run.
+func (task *referenceTask) lockChildrenAhead(r *Executor) {
+	// A default can wait for a sequence.
+	if task.numBatched > 0 || task.restricts() || task.action == "SET DEFAULT" || !r.mayLockBatch(task.child) {
+		return
+	}
+	rows := task.children[:min(len(task.children), maxLockedRows)]
+	if task.batch.lock(r, task.child, rows, task.locksGuards(r)); !r.halted {
+		task.numBatched = len(rows)
+	}
+}
+
+// locksGuards reports whether the task deletes children whose guards guardRemovedKeys would lock.
+func (task *referenceTask) locksGuards(r *Executor) bool {
+	return r.Env.Postgres && task.action == "CASCADE" && task.changes[0].after == nil
+}
+
+// lockChild takes two calls, unless a batch has locked the child. The first queues the lock. The second reads the
+// latest version into child, and reports whether there is one.
 func (task *referenceTask) lockChild(r *Executor, child types.Row) bool {
 	t := task.child
+	if task.batch.supply(r, t, child) {
+		return r.takeRow(t, child, noSlots)
+	}
 	task.isWaiting = !task.isWaiting
 	switch {
 	case !task.isWaiting:
@@ -538,6 +565,7 @@ func (task *referenceTask) applyAction(r *Executor, child types.Row) {
 	}
 	change := rowChange{table: task.child, before: child, isBlind: !r.Catalog.Lockless}
 	if task.action == "CASCADE" && c.after == nil {
+		change.holdsGuard = task.batch.isGranted && task.locksGuards(r)
 		task.cascaded = append(task.cascaded, change)
 		return
 	}

@@ -44,6 +44,7 @@
 //
 // If few outer rows remain, lookups are cheaper than the hash table of a large table. So the lookups go on
 // while the table is read, which gets only as much work as they are expected to take (exec/query_quota.go).
+// The server also tries to read a small table after three lookups (exec/query_join_trial.go).
 //
 // # Small and large tables
 //

@@ -107,15 +107,20 @@ func (t *Txn) Submit(op *view.Op) *Ticket {
 
 // SubmitAndSettle is Submit followed by the events that are due. If the operation ends, it returns
 // the result, which is valid until the next call, and otherwise the ticket. It is for the
-// server, so it also turns on txn.Options.ReadsWithLock. parent is described at engine.Txn.Do.
-func (t *Txn) SubmitAndSettle(op *view.Op, parent string) (*view.Result, *Ticket) {
+// server, so it also turns on txn.Options.ReadsWithLock. parent is described at engine.Txn.Do,
+// and batch at engine.Tooling.LockBatch.
+func (t *Txn) SubmitAndSettle(op *view.Op, parent string, batch []string) (*view.Result, *Ticket) {
 	c := t.clients
 	t.needsMutex = true
 	if t.coord != nil {
 		t.coord.ReadsWithLock = true
 	}
-	if parent != "" && !t.lockWithParent(op, parent) {
+	shared := &c.sched.World.Shared
+	if parent != "" && !(t.reachesCoordinator(op) && t.coord.LockWithParent((*txn.Op)(op), parent, shared)) {
 		return &view.Result{Err: &view.Error{Kind: view.ErrLocked, Key: parent}}, nil
+	}
+	if batch != nil && !(t.reachesCoordinator(op) && t.coord.LockAsBatch((*txn.Op)(op), batch, shared)) {
+		return &view.Result{Err: &view.Error{Kind: view.ErrLocked, Key: op.Key}}, nil
 	}
 	tk := c.settledTicket
 	c.settledTicket = nil // an event may lead to another call
@@ -142,11 +147,9 @@ func (t *Txn) SubmitAndSettle(op *view.Op, parent string) (*view.Result, *Ticket
 	return &tk.result, nil
 }
 
-// lockWithParent calls LockWithParent, if op is certain to reach the coordinator next.
-func (t *Txn) lockWithParent(op *view.Op, parent string) bool {
-	return t.isUsable() && t.ticket.state == done &&
-		clienterr.CheckOp(op, t.options.ReadOnly) == nil &&
-		t.coord.LockWithParent((*txn.Op)(op), parent, &t.clients.sched.World.Shared)
+// reachesCoordinator reports whether op is certain to reach the coordinator next.
+func (t *Txn) reachesCoordinator(op *view.Op) bool {
+	return t.isUsable() && t.ticket.state == done && clienterr.CheckOp(op, t.options.ReadOnly) == nil
 }
 
 // silentListener keeps Finished from reporting a ticket.

@@ -104,6 +104,8 @@ var tracedMessages = []struct {
 	{&msg.Lock{Key: "k", NoWait: true}, "LOCK k", payload{}},
 	{&msg.Lock{Key: "k", Shared: true}, "LOCK k shared", payload{}},
 	{&msg.Lock{Key: "k", Parent: "p"}, "LOCK k and p shared", payload{}},
+	{&msg.Lock{Key: "k", Batch: []string{"k", "l", "m"}}, "LOCK k and 2 more", payload{}},
+	{&msg.LockReply{Key: "k", Batch: make([]msg.BatchGrant, 3)}, "GRANTED k and 2 more", payload{}},
 	{&msg.LockReply{Key: "k"}, "GRANTED k none", payload{}},
 	{&msg.LockReply{Key: "k", Grant: base.Grant{Number: 1}}, "GRANTED k", payload{}},
 	{&msg.LockReply{Key: "k", Grant: base.Grant{Number: 1}, Version: version}, "GRANTED k v @7",

@@ -248,13 +248,15 @@ func (m *Lock) append(b []byte) []byte {
 	b = codec.AppendString(codec.AppendString(b, m.Key), m.Parent)
 	b = appendTS(appendTS(appendTS(b, m.Start), m.CheckTS), m.FoundTS)
 	b = codec.AppendBool(codec.AppendBool(codec.AppendBool(b, m.Shared), m.NoWait), m.Reads)
-	return codec.AppendBool(codec.AppendBool(b, m.NeedsValue), m.IsTableLock)
+	b = codec.AppendBool(codec.AppendBool(b, m.NeedsValue), m.IsTableLock)
+	return codec.AppendList(b, m.Batch, codec.AppendString)
 }
 
 func (m *Lock) decode(d *codec.Decoder) {
 	m.Seq, m.Key, m.Parent, m.Start, m.CheckTS = d.Uint(), d.String(), d.String(), d.TS(), d.TS()
 	m.FoundTS, m.Shared, m.NoWait, m.Reads = d.TS(), d.Bool(), d.Bool(), d.Bool()
 	m.NeedsValue, m.IsTableLock = d.Bool(), d.Bool()
+	m.Batch = codec.List(d, (*codec.Decoder).String)
 }
 
 func (m *LockReply) append(b []byte) []byte {
@@ -263,13 +265,19 @@ func (m *LockReply) append(b []byte) []byte {
 	b = codec.AppendGrant(b, m.Grant)
 	b = codec.AppendBool(AppendReason(b, m.Failure), m.Overtook)
 	b = codec.AppendBool(codec.AppendBool(b, m.IsUnchanged), m.HasRead)
-	return appendHeldLock(codec.AppendVersion(b, m.Version), m.Parent)
+	b = appendHeldLock(codec.AppendVersion(b, m.Version), m.Parent)
+	return codec.AppendList(b, m.Batch, func(b []byte, g BatchGrant) []byte {
+		return codec.AppendVersion(appendHeldLock(b, g.HeldLock), g.Version)
+	})
 }
 
 func (m *LockReply) decode(d *codec.Decoder) {
 	m.Seq, m.Key, m.Grant = d.Uint(), d.String(), codec.Grant(d)
 	m.Failure, m.Overtook, m.IsUnchanged = DecodeReason(d), d.Bool(), d.Bool()
 	m.HasRead, m.Version, m.Parent = d.Bool(), codec.Version(d), decodeHeldLock(d)
+	m.Batch = codec.List(d, func(d *codec.Decoder) BatchGrant {
+		return BatchGrant{decodeHeldLock(d), codec.Version(d)}
+	})
 }
 
 func appendHeldLock(b []byte, l base.HeldLock) []byte {

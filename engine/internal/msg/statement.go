@@ -84,17 +84,12 @@ type Lock struct {
 	NeedsValue bool
 	// IsTableLock is set if the lock stands for the SQL table whose schema key is Key (L18).
 	IsTableLock bool
-	// Parent, if not empty, is another key of the range, which is locked first. The request fails with
-	// Locked if it would have to wait for that key, or with NoWait for either key (L9).
+	// Parent, if not empty, is another key of the range, which is locked first, in shared mode. The
+	// request fails with Locked if it would have to wait for that key (L9).
 	Parent string
-}
-
-// ParentMode returns the mode in which the request locks Parent.
-func (m *Lock) ParentMode() view.LockMode {
-	if m.NoWait {
-		return view.Exclusive
-	}
-	return view.Shared
+	// Batch, if not nil, has Key and further keys of the range. All are locked exclusively and read,
+	// or else none is, and the request fails with Locked (L9).
+	Batch []string
 }
 
 // LockReply (GRANTED) answers Lock with the grant, or with the conflict that prevented it.
@@ -112,6 +107,14 @@ type LockReply struct {
 	HasRead bool
 	Version base.Version
 	Parent  base.HeldLock // answers Lock.Parent
+	// Batch answers Lock.Batch, in its order.
+	Batch []BatchGrant
+}
+
+// BatchGrant is the lock on one key of a batch. Version is the key's newest, or zero if it has none.
+type BatchGrant struct {
+	base.HeldLock
+	Version base.Version
 }
 
 // Waiting reports that a request is queued at a key, and which transactions hold the key. Confirmed
@@ -160,13 +163,18 @@ func (m *Lock) Facts() base.Facts {
 	if m.Shared {
 		return base.Facts{Key: m.Key, Value: view.LockShared}
 	}
-	if m.Parent != "" && m.ParentMode() == view.Shared {
+	if m.Parent != "" {
 		return base.Facts{Key: m.Key, Value: "and " + m.Parent + " " + view.LockShared}
 	}
-	if m.Parent != "" {
-		return base.Facts{Key: m.Key, Value: "and " + m.Parent}
+	return base.Facts{Key: m.Key, Value: describeOthers(len(m.Batch))}
+}
+
+// describeOthers describes the keys of a batch of locks after the first. It returns "" if there are none.
+func describeOthers(numKeys int) string {
+	if numKeys < 2 {
+		return ""
 	}
-	return base.Facts{Key: m.Key}
+	return "and " + strconv.Itoa(numKeys-1) + " more"
 }
 
 func (m *ReadReply) Facts() base.Facts {
@@ -227,6 +235,9 @@ func PairsFacts(n uint64) base.Facts {
 func (m *LockReply) Facts() base.Facts {
 	if m.Failure.Code != None {
 		return base.Facts{Status: view.VoteNo, Why: m.Failure.Code.String()}
+	}
+	if m.Batch != nil {
+		return base.Facts{Key: m.Key, Value: describeOthers(len(m.Batch))}
 	}
 	if m.Grant == (base.Grant{}) {
 		return base.Facts{Key: m.Key, Status: view.StatusNoValue}

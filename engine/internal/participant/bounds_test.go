@@ -93,7 +93,7 @@ func TestParentLockAtBounds(t *testing.T) {
 	forEachBound(t, func(t *testing.T, reads []base.Read, key string, inRange bool) {
 		lt, span, m := newTestTable(), reads[0].AsSpan(), newLock(1, "b", false)
 		m.Parent = key
-		if granted := lt.grantParent(m, nil, &span, 1, new(msg.LockReply), lt.out); granted != inRange {
+		if granted := lt.grantParent(m, &span, 1, new(msg.LockReply), lt.out); granted != inRange {
 			t.Errorf("granted is %v", granted)
 		}
 	})

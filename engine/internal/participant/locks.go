@@ -15,10 +15,15 @@ func (p *Participant) tryLock(m *msg.Lock, out *effect.List) *record {
 	if p.txns.Get(m.Txn) != nil {
 		return nil // a stale duplicate: the transaction is already prepared or finished
 	}
-	rec := p.keys.Find(m.Key)
 	reply := slab.New(&out.LockReplies)
 	reply.Header, reply.Seq, reply.Key = m.Header, m.Seq, m.Key
-	if m.Parent != "" && !p.locks.grantParent(m, rec, &p.Span, p.incarnation, reply, out) {
+	if m.Batch != nil {
+		p.locks.grantBatch(m, &p.Span, p.incarnation, reply, out)
+		out.Send(reply)
+		return nil
+	}
+	rec := p.keys.Find(m.Key)
+	if m.Parent != "" && !p.locks.grantParent(m, &p.Span, p.incarnation, reply, out) {
 		out.Send(reply)
 		return nil
 	}

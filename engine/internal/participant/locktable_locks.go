@@ -101,36 +101,60 @@ func (lt *lockTable) grant(m *msg.Lock, rec *record, i base.Incarnation) base.Gr
 	return g
 }
 
-// grantParent grants the lock on m.Parent if that is in span and free, and reports whether it has.
-// With m.NoWait, m.Key must be free too; child is its record, or nil. Either answer goes into
-// reply.
+// grantParent grants the shared lock on m.Parent if that is in span and free, and reports whether it
+// has. Either answer goes into reply.
 func (lt *lockTable) grantParent(
-	m *msg.Lock, child *record, span *base.Span, i base.Incarnation,
-	reply *msg.LockReply, out *effect.List,
+	m *msg.Lock, span *base.Span, i base.Incarnation, reply *msg.LockReply, out *effect.List,
 ) bool {
-	rec, isShared := lt.keys.Find(m.Parent), m.ParentMode() == view.Shared
-	h := holdOf(rec, m.Txn)
-	var isFree bool
-	if isShared {
-		isFree = h != nil || rec == nil || !lt.mustWait(rec, &m.Header, true)
-	} else {
-		isFree = lt.isFreeFor(m.Txn, m.Parent, rec) && lt.isFreeFor(m.Txn, m.Key, child)
-	}
-	switch {
-	case !span.Contains(m.Parent), !isFree, hasPreparedTableLock(rec):
+	rec := lt.keys.Find(m.Parent)
+	isFree := rec == nil || holdOf(rec, m.Txn) != nil || !lt.mustWait(rec, &m.Header, true)
+	if !span.Contains(m.Parent) || !isFree || hasPreparedTableLock(rec) {
 		reply.Failure = msg.Reason{Code: msg.Locked, Key: m.Parent}
 		return false
-	case h != nil: // m has waited for its own key, is a duplicate, or upgrades the lock
-		reply.Parent.Grant, h.seq = h.grant, max(h.seq, m.Seq)
-		entryOf(rec).exclusive = entryOf(rec).exclusive || !isShared
-	default:
-		request := msg.Lock{Seq: m.Seq, Key: m.Parent, Shared: isShared}
-		request.Header = m.Header
-		reply.Parent.Grant = lt.grant(&request, rec, i)
-		out.Trace(effect.LockGranted, m.Txn, base.Facts{Key: m.Parent})
 	}
-	reply.Parent.Key = m.Parent
+	request := msg.Lock{Seq: m.Seq, Key: m.Parent, Shared: true}
+	request.Header = m.Header
+	reply.Parent = base.HeldLock{Key: m.Parent, Grant: lt.grantFree(&request, rec, i, out)}
 	return true
+}
+
+// grantBatch grants the exclusive locks on m.Batch if all its keys are in span and free. Either answer
+// goes into reply.
+func (lt *lockTable) grantBatch(
+	m *msg.Lock, span *base.Span, i base.Incarnation, reply *msg.LockReply, out *effect.List,
+) {
+	records := make([]*record, len(m.Batch))
+	for n, key := range m.Batch {
+		records[n] = lt.keys.Find(key)
+		if !span.Contains(key) || !lt.isFreeFor(m.Txn, key, records[n]) {
+			reply.Failure = msg.Reason{Code: msg.Locked, Key: key}
+			return
+		}
+	}
+	reply.Batch = make([]msg.BatchGrant, len(m.Batch))
+	request := msg.Lock{Seq: m.Seq}
+	request.Header = m.Header
+	for n, rec := range records {
+		granted := &reply.Batch[n]
+		request.Key = m.Batch[n]
+		granted.HeldLock = base.HeldLock{Key: request.Key, Grant: lt.grantFree(&request, rec, i, out)}
+		if rec != nil {
+			rec.PackedAt(base.MaxTS).UnpackInto(&granted.Version)
+			reply.Overtook = reply.Overtook || entryOf(rec).queue.HasLowerPriority(m.Priority)
+		}
+	}
+}
+
+// grantFree is grant for a free key on which the transaction may have a lock already, as it has if m
+// is a duplicate or an upgrade.
+func (lt *lockTable) grantFree(m *msg.Lock, rec *record, i base.Incarnation, out *effect.List) base.Grant {
+	if h := holdOf(rec, m.Txn); h != nil {
+		h.seq = max(h.seq, m.Seq)
+		entryOf(rec).exclusive = entryOf(rec).exclusive || !m.Shared
+		return h.grant
+	}
+	out.Trace(effect.LockGranted, m.Txn, base.Facts{Key: m.Key})
+	return lt.grant(m, rec, i)
 }
 
 // isFreeFor reports whether a transaction can lock a key exclusively without waiting. rec is the

@@ -45,6 +45,9 @@ func (b *buffer) writtenOf(keys []string) (written []string) {
 // beginLockingBatch requests the lock of the first key.
 func (s *statement) beginLockingBatch(out *effect.List) {
 	keys := s.op.batchKeys()
+	if s.txn.lockState.batch != nil { // that request locks the others too
+		keys = keys[:1]
+	}
 	s.found = make([]msg.Pair, len(keys))
 	for i, key := range keys {
 		s.found[i].Key = key

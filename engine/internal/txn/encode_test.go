@@ -50,7 +50,7 @@ func TestEveryFieldIsAccountedFor(t *testing.T) {
 		{heldLock{}, []string{"key", "grant", "mode", "protectsRead"}},
 		{lockState{}, []string{
 			"held", "index", "acquired", "acquiredByParts",
-			"parent", // only with ReadsWithLock
+			"parent", "batch", // only with ReadsWithLock
 			"rangesBefore", "timer", "expired",
 			"waited", "timesCommit", "defersSnapshot", "unusedSeq", "cancelledSeq", "wound",
 		}},

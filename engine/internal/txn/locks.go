@@ -32,6 +32,7 @@ type lockState struct {
 	acquired        map[string]view.LockMode // keys locked by this read, with their prior modes
 	acquiredByParts []heldLock               // the same for all operations of the statement
 	parent          string                   // see LockWithParent; cleared once it is granted
+	batch           []string                 // see LockAsBatch
 	rangesBefore    int                      // len(Txn.lockRanges) before the operation
 	timer           effect.Timer             // the lock-timeout
 	expired         bool                     // the lock-timeout has expired
@@ -176,7 +177,7 @@ func (s *statement) sendLock(key string, out *effect.List) {
 	m.FoundTS, m.Reads = s.foundTS(out), s.readsWithLock(&out.Shared)
 	m.NeedsValue = m.Reads && s.scanState != nil
 	m.Header, m.Shared, m.NoWait = t.Head(s.Addr), s.wantedMode(key) == view.Shared, s.op.noWait()
-	m.Parent = t.lockState.parent
+	m.Parent, m.Batch = t.lockState.parent, t.lockState.batch
 	m.IsTableLock = s.op.isTableLock()
 	t.addLockRange(s.Addr)
 	out.Send(m)
@@ -185,14 +186,21 @@ func (s *statement) sendLock(key string, out *effect.List) {
 func (s *statement) handleLockReply(m *msg.LockReply, out *effect.List) {
 	t := s.txn
 	if t.isCancelledGrant(m) {
-		t.unlock(m.Key, m.Seq, out)
-		t.unlockParent(m.Parent.Key, m.Seq, out)
+		t.restoreLock(m.Key, m.Seq, out)
+		t.restoreLock(m.Parent.Key, m.Seq, out)
+		for i := 1; i < len(m.Batch); i++ {
+			t.restoreLock(m.Batch[i].Key, m.Seq, out)
+		}
 	}
 	if !s.isCurrent(m.Seq) || s.locked || m.Key != s.key() {
 		return
 	}
 	s.Close(out)
 	t.wasProbed = t.wasProbed || m.Overtook // the overtaken requests now wait for this one (L10)
+	if t.lockState.batch != nil {
+		s.takeBatch(m, out)
+		return
+	}
 	if t.lockState.parent != "" && !s.takeParent(m, out) {
 		return
 	}
@@ -273,7 +281,14 @@ func (s *statement) recordGrant(
 // UNLOCK was lost or overtook the request.
 func (t *Txn) isCancelledGrant(m *msg.LockReply) bool {
 	return t.Phase == Active && t.lockState != nil && m.Seq <= t.lockState.cancelledSeq &&
-		m.Failure.Code == msg.None && t.lockState.mode(m.Key) != view.Exclusive
+		m.Failure.Code == msg.None
+}
+
+// restoreLock undoes what a cancelled request may have done to the lock on a key. key may be empty.
+func (t *Txn) restoreLock(key string, seq uint64, out *effect.List) {
+	if key != "" && t.lockState.mode(key) != view.Exclusive {
+		t.unlock(key, seq, out)
+	}
 }
 
 // unlock sends an UNLOCK, which reduces the participant's lock on key to the mode that the

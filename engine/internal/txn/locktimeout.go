@@ -83,7 +83,8 @@ func (t *Txn) endOperation(out *effect.List) {
 		l.defersSnapshot, l.unusedSeq = false, t.seq
 	}
 	// A small map is kept for the next statement.
-	l.rangesBefore, l.parent = 0, ""
+	l.rangesBefore = 0
+	l.parent, l.batch = "", nil
 	if len(l.acquired) > maxUnindexed {
 		l.acquired = nil
 	}
@@ -102,7 +103,10 @@ func (l *lockState) endStatement(out *effect.List) {
 func (s *statement) cancelRequest(out *effect.List) {
 	t := s.txn
 	s.Close(out)
-	t.unlockParent(t.locks().parent, t.seq, out)
+	t.restoreLock(t.locks().parent, t.seq, out)
+	for i := 1; i < len(t.lockState.batch); i++ {
+		t.restoreLock(t.lockState.batch[i], t.seq, out)
+	}
 	if key := s.key(); !s.locked && t.locks().mode(key) != view.Exclusive {
 		t.unlock(key, t.seq, out)
 		return

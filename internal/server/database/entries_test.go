@@ -42,12 +42,12 @@ func TestSchemaChangeLocksNoIndexEntry(t *testing.T) {
 	}
 }
 
-// A further row adds a request and its reply for each lock, and none for a read.
+// A further row adds no request for a read, or for the lock of a free row. Each other lock adds one, and its reply.
 func TestMessagesOfEachRow(t *testing.T) {
 	for statement, want := range map[string]int64{
-		"DELETE FROM child WHERE id <= %d":                                     2,
-		"UPDATE child SET n = n + 1 WHERE id <= %d":                            2,
-		"SELECT * FROM child WHERE id <= %d FOR UPDATE":                        2,
+		"DELETE FROM child WHERE id <= %d":                                     0,
+		"UPDATE child SET n = n + 1 WHERE id <= %d":                            0,
+		"SELECT * FROM child WHERE id <= %d FOR UPDATE":                        0,
 		"INSERT INTO child SELECT 100 + g, g, 0 FROM generate_series(1, %d) g": 4,
 	} {
 		withDB(t, "", database.Config{}, func(db *testDB) {

@@ -164,11 +164,12 @@ func (c *Conn) runJob(r *exec.Run, written *fault.RowValues) error {
 		}
 		c.op = *next
 		op, parent := &c.op, r.Executor.Parent()
+		lockedKeys := r.Executor.LockedKeys()
 		c.measureOp(op)
 		if c.db.accesses != nil {
 			c.recordAccess(next, r.InSideTxn())
-			if parent != "" && op.Kind == engine.OpGet { // the guard of a row
-				c.recordAccess(&engine.Op{Kind: engine.OpLock, Key: parent}, false)
+			for _, key := range lockedKeys[min(len(op.BatchKeys()), len(lockedKeys)):] {
+				c.recordAccess(&engine.Op{Kind: engine.OpLock, Key: key}, false) // the guard of a row
 			}
 		}
 		holder, inSideTxn, err := router.Route(r, op, c.txn)
@@ -184,7 +185,11 @@ func (c *Conn) runJob(r *exec.Run, written *fault.RowValues) error {
 		} else {
 			c.db.sequences.giveBackFor(op)
 			c.summary.hasData = c.summary.hasData || (operation.AccessesKeys(op.Kind) && op.Kind != engine.OpLock)
-			last, abandoned = c.do(op, parent, true)
+			if lockedKeys != nil {
+				last, abandoned = c.lockBatch(op, lockedKeys)
+			} else {
+				last, abandoned = c.do(op, parent, true)
+			}
 			if parent != "" && abandoned == nil && last.Err != nil {
 				router.HasBegun = false // the run may start again
 			}

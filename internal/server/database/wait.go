@@ -34,6 +34,16 @@ func (c *Conn) do(op *engine.Op, parent string, isStatement bool) (*engine.Resul
 	return result, nil
 }
 
+// lockBatch is do for an operation of a statement that locks some keys at once.
+func (c *Conn) lockBatch(op *engine.Op, keys []string) (*engine.Result, *sqlerr.Error) {
+	result, pending, elapsed := c.db.cluster().Tooling().LockBatch(c.txn, op, keys)
+	c.delay += time.Duration(elapsed)
+	if pending != nil {
+		return c.await(pending, true)
+	}
+	return result, nil
+}
+
 // await runs events until a submitted operation is done, and returns its result, which is valid
 // until the next call. The operation may be abandoned instead: await then returns the reason, and
 // the transaction is rolled back or gone. If only the operation has failed because the client
