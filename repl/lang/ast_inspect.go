@@ -193,11 +193,23 @@ type (
 		Quotes              OnOff
 		Decimal             DecimalMark
 		Dates               DateOrder
-		IsLegacy            bool // the file is read as in a saved run of format 2 or older
-		IsFormat3           bool // the file is read as in a saved run of format 3
-		HasData             bool
-		Data                string // the content of the file, which is then not read
+
+		// The next options are for saved runs, and HELP does not show them.
+
+		// IsCanonical means that the file has no titles or footnotes, and that its values are written as in SQL.
+		IsCanonical bool
+		// Definition has the columns of the table, if the IMPORT creates it.
+		Definition string `is:"data"`
+		// Refusal makes the IMPORT fail where it would read its rows, as it did when the run was saved.
+		Refusal RefusalCode
+		// These read the file as in a saved run of format 2 or older, of format 3, or of format 4 or 5.
+		IsLegacy, IsFormat3, IsFormat5 bool
+
+		HasData bool
+		Data    string // the content of the file, which is then not read
 	}
+	// RefusalCode is an error code in lower case, or "".
+	RefusalCode string
 	// OnOff is "on", "off", or "" if unspecified.
 	OnOff string
 	// DecimalMark is "comma", "point", or "" if unspecified.

@@ -1,6 +1,7 @@
 package lang
 
 import (
+	"cmp"
 	"math"
 	"reflect"
 	"slices"
@@ -38,6 +39,7 @@ type element struct {
 	word         string // a keyword, an operator, or the name of an argument
 	kind         *arg   // the kind of an argument; nil for a keyword
 	unquotedOnly bool   // matches only if unquoted, because free text is also valid here
+	isHidden     bool   // only Row.savedForm has it
 	field        []int  // the index of the field that receives it
 	flag         []int  // the index of the bool field that records its presence
 	defaultTag   string // the field's `else` tag; "" leaves the zero value
@@ -53,7 +55,7 @@ func (r *Row) compile() {
 	}
 	b := binder{fields: reflect.VisibleFields(reflect.TypeOf(r.Stmt)), taken: map[string]bool{}}
 	r.syntax = &element{isChoice: true}
-	for line := range strings.SplitSeq(r.Form, "\n") {
+	for line := range strings.SplitSeq(cmp.Or(r.savedForm, r.Form), "\n") {
 		_, args, _ := strings.Cut(line, " ")
 		b.rest = splitForm(args)
 		r.syntax.parts = append(r.syntax.parts, b.alternatives())
@@ -63,6 +65,9 @@ func (r *Row) compile() {
 		r.syntax = r.syntax.parts[0]
 	}
 	r.leaves = r.syntax.leaves(nil)
+	for _, leaf := range r.leaves {
+		leaf.isHidden = r.savedForm != "" && !strings.Contains(r.Form, leaf.word)
+	}
 	r.syntax.computeFirst()
 	r.syntax.computeFollow(nil)
 }

@@ -86,7 +86,7 @@ func sections(word string, funcs ...func(string) string) (parts []string) {
 func (r *Row) Options() []string {
 	words := r.Words
 	for _, l := range r.leaves {
-		if l.kind == nil && l.word != "=" {
+		if l.kind == nil && l.word != "=" && !l.isHidden {
 			words = append(words, l.word)
 		}
 	}

@@ -26,9 +26,10 @@ import (
 var formatSteps = [...]func(line string) string{
 	0: quoteWords,
 	1: markRefusedSetting,
-	2: markLegacyImport,
-	3: markFormat3Import,
+	2: markImport("LEGACY"),
+	3: markImport("FORMAT3"),
 	4: func(line string) string { return markFormat4Table(markFormat4Reset(line)) },
+	5: markImport("FORMAT5"),
 }
 
 // saveFormat is the format that SAVE writes.
@@ -116,7 +117,7 @@ type Migrator struct {
 
 	// held has the lines that have not been returned. They begin with the oldest statement in waiting.
 	held []string
-	// waiting has, by session, the SQL statement that waits. SAVE writes its final result, which may be a
+	// waiting has, by session, the SQL statement or raw IMPORT that waits. SAVE writes its final result, which may be a
 	// refusal, as an EXPECT on a later line.
 	waiting map[string]waitingStatement
 }
@@ -193,7 +194,10 @@ func (m *Migrator) adapt(line *string, stmts []Statement) {
 	hasOwnResult := len(stmts) == 2 && last.Arrow
 	switch {
 	case isFinalResult:
-		if waiter, isWaiting := m.waiting[session]; isWaiting && refusal != "" {
+		waiter, isWaiting := m.waiting[session]
+		if isRawImport(waiter.Node) {
+			m.held[waiter.index] = markRefusedImport(m.held[waiter.index], expected)
+		} else if isWaiting && refusal != "" {
 			m.held[waiter.index] = standInLine(waiter.Statement, m.held[waiter.index])
 			*line = ""
 		}
@@ -205,11 +209,13 @@ func (m *Migrator) adapt(line *string, stmts []Statement) {
 		*line = failingInsert(*line)
 	case refusal != "" && needsStandIn(st.Node, refusal):
 		*line = standInLine(st, *line)
-	case expected == Expectation(WordWaiting) && TreeOf(st.Node) != nil:
+	case expected == Expectation(WordWaiting) && (TreeOf(st.Node) != nil || isRawImport(st.Node)):
 		if m.waiting == nil {
 			m.waiting = map[string]waitingStatement{}
 		}
 		m.waiting[session] = waitingStatement{st, len(m.held) - 1}
+	case isRawImport(st.Node):
+		*line = markRefusedImport(*line, expected)
 	case m.format == 1 && expected == Expectation(WordOK) && strings.Contains(*line, " DEFAULT current_setting("):
 		m.hasSettingDefault = true
 	}
@@ -299,22 +305,13 @@ var savedImport = lazy.Regexp(`^((?:\S+: )?IMPORT (?:"(?:\\.|[^"\\])*"|\S+))( .*
 // importAttachment matches an IMPORT of a file that SAVE has put next to the script.
 var importAttachment = lazy.Regexp(`IMPORT import-[0-9a-f]{16}\.[ct]sv$`)
 
-// markLegacyImport adds LEGACY to an IMPORT that SAVE has written. Format 2 has the raw file without the answers
-// that were taken for granted, such as Windows-1252, a header, and the month before the day. Which of them apply
-// depends on the file and on the table, and a line shows neither.
-func markLegacyImport(line string) string { return markImport(line, "LEGACY") }
-
-// markFormat3Import adds FORMAT3 to an IMPORT that SAVE has written, unless it has LEGACY. Format 3 read CR CR LF as
-// two line ends, and its IMPORT may have failed at a header that is understood now.
-func markFormat3Import(line string) string {
-	if match := savedImport().FindStringSubmatch(line); match != nil && strings.HasPrefix(match[2], " LEGACY") {
-		return line
-	}
-	return markImport(line, "FORMAT3")
+// markImport returns a step that adds an option to an IMPORT with its file in the line, or in an attachment. Up to
+// format 5 that is the raw file, which package oldimport reads by the rules that the option selects.
+func markImport(option string) func(line string) string {
+	return func(line string) string { return addImportOption(line, option) }
 }
 
-// markImport adds an option to an IMPORT that has its data in the line, or in an attachment.
-func markImport(line, option string) string {
+func addImportOption(line, option string) string {
 	match := savedImport().FindStringSubmatch(line)
 	if match == nil {
 		return line
@@ -324,6 +321,23 @@ func markImport(line, option string) string {
 		return line
 	}
 	return head + " " + option + rest
+}
+
+// isRawImport reports whether st is an IMPORT INTO of format 5 or older that would read its file.
+func isRawImport(st Stmt) bool {
+	file, _ := st.(Import)
+	return file.IsFormat5 && file.Table != "" && file.Refusal == ""
+}
+
+// markRefusedImport adds REFUSED to the line of a raw IMPORT if its expected error means that its file was refused.
+// So the rules that have refused it need not be kept.
+func markRefusedImport(line string, expected Expectation) string {
+	code, _ := expected.(ExpectError)
+	switch code {
+	case errcode.Syntax, errcode.Unsupported, errcode.NoSuchTable, errcode.NoSuchColumn:
+		return addImportOption(line, "REFUSED "+string(code))
+	}
+	return line
 }
 
 var savedReset = lazy.Regexp(`^((?:\S+: )?RESET)(\s*(?:=>.*)?)$`)

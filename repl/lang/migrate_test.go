@@ -25,6 +25,10 @@ func TestMigrate(t *testing.T) {
 		{format1Header, "SELECT 1 => WAITING\nLOCKS", "SELECT 1 => WAITING\nLOCKS"},
 		{format1Header, "WHEN s PREFIX o DO PUT a 1\nWHEN s OFF\na: AFTER 1s WHEN s PREFIX \"o p\" DO PUT a 1",
 			"WHEN s PREFIX o DO PUT a 1\nWHEN s OFF\na: AFTER 1s WHEN s PREFIX \"o p\" FROM NOW DO PUT a 1"},
+		{format1Header + " Format 5.", "a: IMPORT f INTO t DATA x => WAITING\na: EXPECT ERROR NO_SUCH_TABLE",
+			"a: IMPORT f REFUSED NO_SUCH_TABLE FORMAT5 INTO t DATA x => WAITING\na: EXPECT ERROR NO_SUCH_TABLE"},
+		{format1Header + " Format 4.", "IMPORT f INTO t LEGACY DATA x => ERROR OUTCOME_UNKNOWN\nIMPORT g INTO t => 1",
+			"IMPORT f FORMAT5 INTO t LEGACY DATA x => ERROR OUTCOME_UNKNOWN\nIMPORT g INTO t => 1"},
 		{format0Header, "SCAN for => a\u00a0b=1\nSAY a\u00a0b", "SCAN \"for\" => \"a\u00a0b\"=1\nSAY a\u00a0b"},
 	} {
 		want := SaveHeader("") + "\n" + c.want

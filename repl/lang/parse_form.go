@@ -160,7 +160,7 @@ func (c *cursor) begins(e *element) bool {
 	for _, l := range e.first {
 		if l.kind != nil {
 			c.want(l.kind.description, l.kind.offer)
-		} else {
+		} else if !l.isHidden {
 			c.want(l.word, Offer(l.word))
 		}
 	}

@@ -36,8 +36,8 @@ func needsStandIn(st Stmt, code string) bool {
 		return true
 	case Back:
 		return false
-	case Import: // SAVE writes an IMPORT that has failed with the contents of its file
-		return st.HasData
+	case Import: // SAVE writes an IMPORT that has failed with DATA
+		return st.HasData && st.Refusal == ""
 	case Kill, KillLeader, Break:
 		return code == errcode.NoSuchPoint || code == errcode.Unsupported
 	case After:

@@ -27,6 +27,10 @@ type Row struct {
 	Word  string // the first word of Form
 	Group Group
 
+	// savedForm, if it is set, is Form with the options that only saved runs need. HELP, completion and errors do
+	// not name those.
+	savedForm string
+
 	syntax      *element   // the grammar after the keyword; nil for customSyntax
 	leaves      []*element // the leaves of syntax
 	competitors []*element // the possible second words of other statements with the same keyword

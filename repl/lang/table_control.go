@@ -256,10 +256,10 @@ var clusterRows = []Row{
 			"and excludes SPLIT. NODES order store delivery gives the nodes names: see HELP NAMES. " +
 			"SITES A=100 | B=50 sets up a textbook's example: see HELP SITES.",
 		Example: "CLUSTER NODES 4 SEED 7; NODES => ROWS 4"},
-	{Form: "RESET [FORMAT4]", Stmt: Reset{}, Does: trait.ReplacesCluster | trait.Configures,
+	{Form: "RESET", savedForm: "RESET [FORMAT4]", Stmt: Reset{}, Does: trait.ReplacesCluster | trait.Configures,
 		Text: "Creates a fresh cluster with the current options. Your settings last, and so does each " +
 			"INVARIANT of yours that holds on the new cluster. Those of a lesson or an exercise end, as at " +
-			"CLUSTER. FORMAT4 marks the RESET of an older saved run, which keeps no invariant.",
+			"CLUSTER.",
 		Example: "PUT bob 1; RESET; GET bob => NIL"},
 	{Form: "SPLIT key [ON node]", Stmt: Split{}, Does: Steps,
 		Text: "Splits a range at a key. ON places the new range, which must then be empty, on " +
@@ -325,8 +325,9 @@ var clusterRows = []Row{
 			"file that contains the SOURCE, and ~/ is your home folder. Beyond 16 nested files or 50,000 files in " +
 			"all, it fails with LIMIT, even with --keep-going.",
 		Example: "SOURCE accounts.kv"},
-	{Form: "IMPORT file [INTO table] [PREFIX p] [HEADER ON|OFF] [SEPARATOR s] [ENCODING name] " +
-		"[QUOTES ON|OFF] [DECIMAL COMMA|POINT] [DATES DMY|MDY] [LEGACY] [FORMAT3] [DATA data]",
+	{Form: importForm + "[DATA data]",
+		savedForm: importForm + "[CANONICAL] [COLUMNS definition] [LEGACY] [FORMAT3] [FORMAT5] " +
+			"[REFUSED SYNTAX|UNSUPPORTED|TYPE|LIMIT|NO_SUCH_TABLE|NO_SUCH_COLUMN] [DATA data]",
 		Stmt: Import{}, Does: Transactional | Alters | Portable,
 		Text: "Imports a CSV file in one transaction: the open one, or its own. With two columns, " +
 			"the first holds the keys and the second the values. With more, each cell is stored under " +
@@ -335,8 +336,7 @@ var clusterRows = []Row{
 			"header if it does not exist. The other options resolve ambiguous files; the error names " +
 			"the option to use. ENCODING is for a file that is not in UTF-8, such as windows-1252. With QUOTES OFF, " +
 			"a quote is an ordinary character. With INTO, DECIMAL COMMA reads 1.200,5 as 1200.5, and DATES DMY reads " +
-			"04.03.2024 as 4 March. LEGACY and FORMAT3 mark the IMPORT of an older saved run, which is read as it was then. " +
-			"DATA gives the content in quotes, and the file is then not read.",
+			"04.03.2024 as 4 March. DATA gives the content in quotes, and the file is then not read.",
 		Example: "IMPORT accounts.csv PREFIX account"},
 	{Form: "SAVE [HISTORY] file", Stmt: Save{},
 		Does: Inspects | trait.External | trait.OutsideEffect | Unsaved | Portable,
@@ -395,3 +395,7 @@ var clusterRows = []Row{
 			"fails with TXN_OPEN. The levels are the same as in BEGIN.",
 		Example: "BEGIN; SET TRANSACTION ISOLATION LEVEL SERIALIZABLE"},
 }
+
+// importForm is the start of the syntax of IMPORT.
+const importForm = "IMPORT file [INTO table] [PREFIX p] [HEADER ON|OFF] [SEPARATOR s] [ENCODING name] " +
+	"[QUOTES ON|OFF] [DECIMAL COMMA|POINT] [DATES DMY|MDY] "

@@ -12,6 +12,7 @@ import (
 	"conclave/repl/retry"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
+	"conclave/repl/session/internal/oldimport"
 	"conclave/repl/session/internal/stmt"
 	"conclave/repl/sheet"
 	"conclave/sql/catalog"
@@ -85,7 +86,6 @@ func (s *Sessions) readImport(call *callState, st lang.Import) *journal.Import {
 	if !st.HasData {
 		src, err = s.config.ReadFile(stmt.Path(call.Place, st.File))
 	}
-	got.Source = src
 	if err != nil {
 		got.Err = unreadableFile(stmt.Path(call.Place, st.File), err)
 		return got
@@ -96,7 +96,7 @@ func (s *Sessions) readImport(call *callState, st lang.Import) *journal.Import {
 		}
 	}()
 	if st.Table != "" {
-		readGrid(got, st, src)
+		got.Parsed, got.Err = readTableFile(st, src, call.client.conn.Env.Zone)
 		return got
 	}
 	if st.Decimal != "" || st.Dates != "" {
@@ -104,13 +104,12 @@ func (s *Sessions) readImport(call *callState, st lang.Import) *journal.Import {
 			Advise("Leave out DECIMAL and DATES, or add INTO and a table.")
 		return got
 	}
-	table, parseErr := sheet.Read(src, optionsOf(st))
+	table, parseErr := readPairs(st, src)
 	if parseErr != nil {
 		got.Err = importError(st, src, parseErr)
 		return got
 	}
 	got.Table = table
-	got.Separator, got.Header = table.Separator, table.Header
 	for _, p := range table.Pairs {
 		if problem := lang.CheckLimits(lang.Put{Key: p.Key, Value: p.Value}); problem != "" {
 			got.Err = errs.New(errcode.Limit, "%s: %s.", fileLine(st.File, p.Line), problem).
@@ -124,15 +123,24 @@ func (s *Sessions) readImport(call *callState, st lang.Import) *journal.Import {
 	return got
 }
 
+// readPairs parses the file of an IMPORT of keys.
+func readPairs(st lang.Import, src []byte) (*sheet.Table, *sheet.Error) {
+	if _, isOld := oldimport.Format(st); !isOld {
+		return sheet.Read(src, optionsOf(st))
+	}
+	converted, err := oldimport.Keys(st, src)
+	if err != nil {
+		return nil, (*sheet.Error)(err)
+	}
+	return sheet.Read([]byte(converted.Data), optionsOf(converted))
+}
+
 func optionsOf(st lang.Import) sheet.Options {
 	return sheet.Options{
 		File: st.File, Prefix: st.Prefix, Header: string(st.Header), Separator: st.Separator,
-		Encoding: st.Encoding, Quotes: string(st.Quotes), IsLegacy: st.IsLegacy, HasOldRules: hasOldRules(st),
+		Encoding: st.Encoding, Quotes: string(st.Quotes), Decimal: string(st.Decimal), IsCanonical: st.IsCanonical,
 	}
 }
-
-// hasOldRules reports whether st comes from a saved run of format 3 or older.
-func hasOldRules(st lang.Import) bool { return st.IsLegacy || st.IsFormat3 }
 
 // jqExample writes a key and a value for each member of an object, each element of an array, or each
 // of several JSON lines. A record such as {"key": "a", "value": 1} supplies its own key.

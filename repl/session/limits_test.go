@@ -97,7 +97,11 @@ func TestChangesLimitDoesNotListEverything(t *testing.T) {
 
 func TestSaveAttachesLargeImport(t *testing.T) {
 	testsize.NeedFull(t)
-	disk := files{"a.csv": "ann,1" + strings.Repeat(" ", lang.MaxLine)}
+	const numRows = 64
+	disk := files{"a.csv": "ann,1\n"}
+	for i := range numRows {
+		disk["a.csv"] += fmt.Sprintf("k%d,%s\n", i, strings.Repeat("x", lang.MaxLine/numRows))
+	}
 	written := files{}
 	s := newOnEngine(t, Config{ReadFile: readFrom(disk, new(int)), WriteFile: written.write})
 	exec(t, s, "AUTO OFF; IMPORT a.csv; RUN; AUTO ON; SAVE it.kv")

@@ -1,15 +1,14 @@
 package session
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"fmt"
+	"strings"
 
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/journal"
 	"conclave/util/text/csvfile"
-	"conclave/util/text/textfile"
 )
 
 // A saved script must not need the files that the run imported. SAVE writes an IMPORT in one of two
@@ -18,7 +17,8 @@ import (
 //   - Expanded into PUT or INSERT statements, which are easy to read and to edit. They run one
 //     after another, so they cannot stand for an IMPORT that waited while other statements ran, or
 //     that failed.
-//   - As IMPORT ... DATA with the content of the file, which is always exact.
+//   - As IMPORT ... DATA with canonical rows, which runs as the IMPORT did. The file itself is not
+//     written, because a later version may guess its header or its notation differently.
 
 // importEquivalent returns the statements to write for the IMPORT st.
 func (w *scriptWriter) importEquivalent(e *journal.Entry, st lang.Statement) []lang.Statement {
@@ -29,7 +29,7 @@ func (w *scriptWriter) importEquivalent(e *journal.Entry, st lang.Statement) []l
 	case got == nil || got.Err != nil:
 		return w.failingEquivalent(e)
 	case original.HasData:
-		st.Node = withOptions(original, got)
+		st.Node = w.canonicalImport(e)
 		return []lang.Statement{st}
 	}
 	list := w.expandImport(e, st)
@@ -40,8 +40,7 @@ func (w *scriptWriter) importEquivalent(e *journal.Entry, st lang.Statement) []l
 	// In a cluster of sites, the BEGIN of an expansion could take a reserved ID.
 	needsData = needsData || w.source.origin.Topology.Sites != nil
 	if needsData || w.prefersData {
-		original.HasData, original.Data = true, string(got.Source)
-		st.Node = withOptions(original, got)
+		st.Node = w.canonicalImport(e)
 		if needsData || fitsOnLine(st) {
 			return []lang.Statement{st}
 		}
@@ -51,15 +50,28 @@ func (w *scriptWriter) importEquivalent(e *journal.Entry, st lang.Statement) []l
 	return list
 }
 
-// withOptions returns st with the options that its file was read with, so that a later version need
-// not detect them alike. DECIMAL and DATES are never assumed: without them, the values decide.
-func withOptions(st lang.Import, got *journal.Import) lang.Import {
-	st.Header = cmp.Or(st.Header, lang.OnOff(got.Header))
-	st.Separator = cmp.Or(st.Separator, got.Separator)
-	st.Quotes = cmp.Or(st.Quotes, "on")
-	if st.Encoding == "" && textfile.Check(got.Source) == nil { // otherwise a byte order mark or LEGACY decides
-		st.Encoding = "utf-8"
+// canonicalImport returns an IMPORT that runs as that of e did, and leaves nothing to guess. For a refused file
+// that is a stand-in without rows, which fails at the same point.
+func (w *scriptWriter) canonicalImport(e *journal.Entry) lang.Import {
+	original := e.Statement.Node.(lang.Import)
+	st := lang.Import{File: original.File, Table: original.Table, HasData: true}
+	lines := []csvfile.Row{{Cells: []string{"key", "value"}}}
+	if st.Table == "" {
+		for _, p := range e.Import.Table.Pairs {
+			lines = append(lines, csvfile.Row{Cells: []string{p.Key, p.Value}})
+		}
+	} else {
+		canonical := e.Import.File.Canonical(w.importTarget(e))
+		st.Definition = canonical.Definition
+		if canonical.Refusal != nil {
+			st.Refusal, st.Data = lang.RefusalCode(strings.ToLower(canonical.Refusal.Code)), "omitted"
+			return st
+		}
+		lines, st.IsCanonical = canonical.Lines, true
 	}
+	st.Header, st.Separator = "on", "comma"
+	st.Encoding, st.Quotes = "utf-8", "on"
+	st.Data = csvfile.Format(lines)
 	return st
 }
 
@@ -80,8 +92,8 @@ func (w *scriptWriter) expandImport(e *journal.Entry, st lang.Statement) (list [
 	if auto {
 		add(lang.Begin{Mode: lang.Optimistic})
 	}
-	if original := e.Statement.Node.(lang.Import); original.Table != "" {
-		for _, insert := range w.importStatements(c, original, e.Import) {
+	if e.Statement.Node.(lang.Import).Table != "" {
+		for _, insert := range w.importStatements(e) {
 			add(insert)
 		}
 		if auto && len(list) == 2 && !w.scratch.settings.TxnOptions().Pessimistic {
@@ -109,11 +121,7 @@ func (w *scriptWriter) detachData(st lang.Statement) lang.Statement {
 		return st
 	}
 	sum := sha256.Sum256([]byte(node.Data))
-	extension := "csv"
-	if csvfile.IsTSV(node.File) { // the name can decide the separator
-		extension = "tsv"
-	}
-	node.File = fmt.Sprintf("import-%x.%s", sum[:8], extension)
+	node.File = fmt.Sprintf("import-%x.csv", sum[:8])
 	w.attachments = append(w.attachments, attachment{node.File, node.Data})
 	node.HasData, node.Data = false, ""
 	st.Node = node

@@ -21,7 +21,7 @@ func savedScript(t *testing.T, config Config, text string) (string, Result) {
 	return written["it.kv"], r
 }
 
-const savedHeader = "# A saved conclave run: each statement with its result. Format 5.\n"
+const savedHeader = "# A saved conclave run: each statement with its result. Format 6.\n"
 
 func TestSaveWritesConfigAsCluster(t *testing.T) {
 	flags := Config{Nodes: 4, Seed: 9, Splits: []string{"b", "c x", "d"}}
@@ -73,7 +73,8 @@ func TestSaveBlockedImport(t *testing.T) {
 		t.Errorf("got\n%s", got)
 	}
 	got, _ = savedScript(t, config, waits)
-	if !strings.Contains(got, `IMPORT a.csv INTO t HEADER ON SEPARATOR comma ENCODING utf-8 QUOTES ON DATA "k\n1\n2\n" => WAITING`) {
+	if !strings.Contains(got, `IMPORT a.csv INTO t HEADER ON SEPARATOR comma ENCODING utf-8 QUOTES ON `+
+		`CANONICAL COLUMNS "k INT PRIMARY KEY" DATA "k\n1\n2\n" => WAITING`) {
 		t.Errorf("got\n%s", got)
 	}
 }

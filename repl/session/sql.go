@@ -203,7 +203,6 @@ func (q *query) fill(r *Result) {
 	}
 	if q.File != nil { // an IMPORT; File.Left lists the rows that it skipped
 		q.imported.Inserted, q.imported.Created, r.ImportedInto = true, q.Created, q.File
-		q.imported.Header = q.File.HeaderRead()
 		r.Told = append(append(r.Told, describeSkipped(q.File.Left)), q.File.Notes...)
 	}
 }

@@ -2,14 +2,18 @@ package session
 
 import (
 	"strings"
+	"time"
 
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
+	"conclave/repl/session/internal/oldimport"
 	"conclave/repl/sheet"
 	"conclave/sql/catalog"
 	"conclave/sql/importer"
+	"conclave/sql/schema"
+	"conclave/sql/sqlerr"
 )
 
 // IMPORT file INTO table loads a CSV or similar file into a SQL table, and creates the table if it
@@ -18,19 +22,9 @@ import (
 // newImportQuery returns the query that runs IMPORT file INTO table. got holds the parsed file.
 func newImportQuery(catalog *catalog.Catalog, c *client, st lang.Import, got *journal.Import) *query {
 	q := &query{imported: got}
-	if !st.IsLegacy {
-		got.Zone = c.conn.Env.Zone
-	}
-	q.File, q.Name = fileOf(st, got), tableName(catalog, c, st.Table)
+	got.File = new(*got.Parsed)
+	q.File, q.Name = got.File, tableName(catalog, c, st.Table)
 	return q
-}
-
-// fileOf returns the parsed file of an IMPORT in the form that package sql takes.
-func fileOf(st lang.Import, got *journal.Import) *importer.File {
-	return &importer.File{
-		Name: st.File, Header: string(st.Header), Decimal: string(st.Decimal), Dates: string(st.Dates),
-		IsLegacy: st.IsLegacy, HasOldRules: hasOldRules(st), Zone: got.Zone, Grid: got.Grid,
-	}
 }
 
 // tableName returns name in lower case, unless a table has exactly that name.
@@ -41,37 +35,54 @@ func tableName(catalog *catalog.Catalog, c *client, name string) string {
 	return strings.ToLower(name)
 }
 
-// readGrid parses the file of an IMPORT INTO into cells.
-func readGrid(got *journal.Import, st lang.Import, src []byte) {
-	var parseErr *sheet.Error
-	got.Grid, got.Separator, parseErr = sheet.ReadGrid(src, optionsOf(st))
-	switch {
-	case st.Prefix != "":
-		got.Err = errs.New(errcode.Syntax, "a table's keys start with its name.").Advise("Leave out PREFIX.")
-	case parseErr != nil:
-		got.Err = importError(st, src, parseErr)
+// readTableFile parses the file of an IMPORT INTO. zone is the session's time zone.
+func readTableFile(st lang.Import, src []byte, zone *time.Location) (*importer.File, *Error) {
+	if st.Prefix != "" {
+		return nil, errs.New(errcode.Syntax, "a table's keys start with its name.").Advise("Leave out PREFIX.")
 	}
+	file := &importer.File{
+		Name: st.File, Header: string(st.Header), Decimal: string(st.Decimal), Dates: string(st.Dates),
+		Zone: zone, Definition: st.Definition,
+	}
+	if st.Refusal != "" {
+		file.Refusal = sqlerr.New(sqlerr.InvalidText, "%s was refused when this run was saved", lang.Quote(st.File)).
+			WithCode(strings.ToUpper(string(st.Refusal)))
+	}
+	var parseErr *sheet.Error
+	if _, isOld := oldimport.Format(st); isOld {
+		parseErr = (*sheet.Error)(oldimport.Table(file, st, src))
+	} else {
+		file.Grid, parseErr = sheet.ReadGrid(src, optionsOf(st))
+	}
+	if parseErr != nil {
+		return nil, importError(st, src, parseErr)
+	}
+	return file, nil
 }
 
-// importStatements returns the SQL statements that SAVE writes in place of a completed IMPORT INTO.
-// c is the session on the scratch cluster, or nil if it does not exist yet.
-func (w *scriptWriter) importStatements(c *client, st lang.Import,
-	got *journal.Import) (list []lang.Stmt) {
-	if !got.Inserted {
-		return nil
-	}
+// importTarget returns the name of the table of an IMPORT INTO, and the table, or nil if the IMPORT must create it.
+func (w *scriptWriter) importTarget(e *journal.Entry) (string, *schema.Table) {
+	s := w.scratch
+	c := s.clients.find(e.Statement.Session)
 	if c == nil {
 		c = new(client)
 	}
-	s := w.scratch
-	name := tableName(s.catalog, c, st.Table)
-	table := s.catalog.Look(&c.conn.Txn, name)
+	name := tableName(s.catalog, c, e.Statement.Node.(lang.Import).Table)
 	// On an external store the script is written after the IMPORT has run. A table that it created
 	// must be treated as missing, so that the statements begin with CREATE TABLE.
-	if got.Created && s.external != nil {
-		table = nil
+	if e.Import.Created && s.external != nil {
+		return name, nil
 	}
-	for _, text := range fileOf(st, got).Statements(name, table) {
+	return name, s.catalog.Look(&c.conn.Txn, name)
+}
+
+// importStatements returns the SQL statements that SAVE writes in place of a completed IMPORT INTO.
+func (w *scriptWriter) importStatements(e *journal.Entry) (list []lang.Stmt) {
+	if !e.Import.Inserted {
+		return nil
+	}
+	file := *e.Import.Parsed
+	for _, text := range file.Statements(w.importTarget(e)) {
 		line, _ := lang.ParseLine(text, 0)
 		list = append(list, line[0].Node)
 	}

@@ -17,9 +17,6 @@ type Table struct {
 	Pairs []Pair
 	Left  []importer.Skipped // the skipped rows
 	Notes []string           // warnings about guesses
-
-	// Header and Separator are the options with which the file was read.
-	Header, Separator string
 }
 
 // Pair is a key, its value and their line number.
@@ -38,12 +35,12 @@ type Error struct {
 // Read converts a file to pairs. With two columns, each row is a key and its value. With more, each
 // cell after the first is stored under the key row/column.
 func Read(src []byte, o Options) (*Table, *Error) {
-	file, problem := csvfile.Read(src, o.format(src))
+	file, problem := csvfile.Read(src, o.format())
 	if problem != nil {
 		return nil, (*Error)(problem)
 	}
 	rows := file.Rows
-	t := &Table{Separator: file.SeparatorName()}
+	t := new(Table)
 	t.skip("empty", file.Empty...)
 	for len(rows) > 1 && filled(rows[0]) == 1 {
 		rows = rows[1:]
@@ -54,7 +51,7 @@ func Read(src []byte, o Options) (*Table, *Error) {
 	}
 	names := make([]string, len(rows[0].Cells))
 	headed, err := hasHeader(rows, o)
-	if err == nil && o.Header == "" && !o.HasOldRules {
+	if err == nil && o.Header == "" {
 		err = checkNoLateHeader(rows, headed)
 	}
 	if err != nil {
@@ -68,9 +65,7 @@ func Read(src []byte, o Options) (*Table, *Error) {
 			t.skip("title", above.Number)
 		}
 	}
-	t.Header = "off"
 	if headed {
-		t.Header = "on"
 		for i, name := range rows[0].Cells {
 			names[i] = strings.TrimSpace(name)
 		}
@@ -200,8 +195,6 @@ func hasHeader(rows []importer.Line, o Options) (is bool, err *Error) {
 		e = importer.Evidence{ForHeader: o.Header == "on", ForData: o.Header == "off"}
 	case slices.Equal(importer.NamesOf(first.Cells...), keyAndValue):
 		e.ForHeader = true
-	case o.HasOldRules:
-		e = importer.OldEvidence(rows)
 	default:
 		e = importer.WeighFirstLine(rows, nil)
 	}

@@ -11,9 +11,9 @@ import (
 type class uint8
 
 const (
-	classNumber class = 1 << iota // in any format, and also a date or a time in digits
+	classNumber class = 1 << iota // in any format, and also a time in digits
 	classAmount                   // with the name of a currency
-	classTime                     // a date or a time with letters
+	classTime                     // a date, or a time with letters
 	classUUID
 	classAddress // of e-mail, of a web page or of a host
 	classBoolean
@@ -22,11 +22,14 @@ const (
 
 var (
 	numberPattern = lazy.Regexp(`^[^\pL]*\p{Nd}[^\pL]*(?:[eE][-+]?\d+)?$`)
+	// datePattern matches the start of a date in digits, which may lack its day.
+	datePattern = lazy.Regexp(`^(?:\d{1,4}[-/.]\d\d?[-/.]\d{1,4}|\d{4}[-/]\d\d?|\d\d?/\d{4})(?: |$)`)
+	yearPattern = lazy.Regexp(`^(?:19|20)\d\d$`)
 	// currencyPattern matches the name of a currency at either end of a cell.
 	currencyPattern = lazy.Regexp(`^(?:[A-Z]{3}\p{Zs}|[A-Z]{1,2}\$|kr\.?|Fr\.|Rs\.?)|(?:[A-Z]{3}|kr\.?|zł|Kč|Ft|円|元)$`)
 	addressPattern  = lazy.Regexp(`^(?:[^\s@]+@[^\s@]+|(?:https?://|www\.)\S+)$`)
 	// missingPattern matches a placeholder for a missing value, and any other cell with a digit.
-	missingPattern = lazy.Regexp(`(?i)\p{Nd}|^(?:n/?a|nan|nil|null|none|[-+]?inf(?:inity)?|#.*|\PL*)$`)
+	missingPattern = lazy.Regexp(`(?i)\p{Nd}|^(?:n/?a|nan|nil|null|none|\\N|[-+]?inf(?:inity)?|#.*|\PL*)$`)
 )
 
 // IsDigits is for the usual number, which need not be matched with a pattern.
@@ -47,6 +50,10 @@ func classOf(cell string) class {
 		return classLetter
 	}
 	switch {
+	case IsDigits(cell):
+		return classNumber
+	case datePattern().MatchString(cell):
+		return classTime
 	case LooksNumeric(cell):
 		return classNumber
 	case addressPattern().MatchString(cell), parsesAs(types.Inet):
@@ -65,17 +72,39 @@ func classOf(cell string) class {
 
 var hourPattern = lazy.Regexp(`(?i)^\d\d? ?[ap]m$`)
 
-// classOfColumn returns the classes of the cells of column c. It is empty if one of them is text.
-func classOfColumn(lines []Line, c int) (all class) {
+// classOfColumn returns the classes of the cells of column c, and whether one of them is text. It stops early in a
+// column of text, or of codes such as w1x2, because it takes every parser to tell that a cell has no class.
+func classOfColumn(lines []Line, c int) (all class, hasText bool) {
+	const maxUnclassified = 20
+	numUnclassified := 0
+	for i := 0; i < len(lines) && numUnclassified < maxUnclassified; i++ {
+		cell := strings.TrimSpace(lines[i].Cell(c))
+		own := classOf(cell)
+		switch {
+		case own != 0:
+			all |= own
+		case !missingPattern().MatchString(cell):
+			hasText = true
+			numUnclassified++
+		case strings.ContainsAny(cell, "0123456789"):
+			numUnclassified++
+		}
+	}
+	return all, hasText
+}
+
+// hasMostlyFourDigits reports whether at least half of the numbers in column c have four digits, as years do.
+func hasMostlyFourDigits(lines []Line, c int) bool {
+	balance := 0
 	for _, line := range lines {
 		cell := strings.TrimSpace(line.Cell(c))
-		own := classOf(cell)
-		if own == 0 && !missingPattern().MatchString(cell) {
-			return 0
+		if len(cell) == 4 && IsDigits(cell) {
+			balance++
+		} else if LooksNumeric(cell) {
+			balance--
 		}
-		all |= own
 	}
-	return all
+	return balance >= 0
 }
 
 // isWord reports whether a cell is neither a placeholder nor surely a value. "No" may name a column of numbers.

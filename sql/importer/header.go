@@ -14,36 +14,71 @@ import (
 
 // Evidence says what the cells of a file's first line suggest. If it has both or neither, the line is ambiguous.
 type Evidence struct {
-	// ForHeader is set by the name of a column, or by a word above values of a type, such as numbers or dates.
-	ForHeader bool
-	// ForData is set by a number, or by a value of the same type as those below it.
-	ForData bool
+	ForHeader, ForData bool
+}
+
+// votes counts the cells of a line by what they suggest.
+type votes struct {
+	// header counts the names of columns, and the words above values of a type, such as numbers or dates. A name
+	// in the place of its column counts twice.
+	header int
+	// data counts the numbers, and the values above others of their type.
+	data int
+	// years counts the years above other numbers, which may be names or values.
+	years int
+	// typedColumns counts the columns with values of a type below the line.
+	typedColumns int
+}
+
+// countVotes classifies the cells of the first of lines. columns are the known names of the columns, if any.
+func countVotes(lines []Line, columns Names) (v votes) {
+	const maxSample = 1000
+	below := lines[min(1, len(lines)-1):min(1+maxSample, len(lines))] // a single line is compared with itself
+	for c := range max(len(lines[0].Cells), len(below[0].Cells)) {
+		cell := strings.TrimSpace(lines[0].Cell(c))
+		own := classOf(cell)
+		others, hasText := classOfColumn(below, c)
+		// Text among the values makes a column text, except below a date.
+		if hasText && !datePattern().MatchString(cell) {
+			others = 0
+		}
+		isTyped := others&^classLetter != 0
+		if isTyped {
+			v.typedColumns++
+		}
+		switch {
+		case columns.index(cell) == c:
+			v.header += 2
+		case columns.index(cell) >= 0:
+			v.header++
+		case others != 0 && yearPattern().MatchString(cell) && !hasMostlyFourDigits(below, c):
+			v.years++
+		case own == classNumber && isNumber(cell), own&others != 0:
+			v.data++
+		case isTyped && isWord(cell):
+			v.header++
+		}
+	}
+	// Without another year beside it, 2000 is more often an amount.
+	if v.years == 1 && slices.Contains(lines[0].Cells, "2000") {
+		v.years = 0
+		v.data++
+	}
+	return v
 }
 
 // WeighFirstLine returns the evidence in the first of lines. columns are the known names of the columns, if any.
-func WeighFirstLine(lines []Line, columns Names) (e Evidence) {
-	first := lines[0]
-	if columns.areAll(first.Cells) {
+// Data wins if it has at least as many votes as the rest. A header wins only without votes for data or years, because
+// a row that is taken for a header is lost.
+func WeighFirstLine(lines []Line, columns Names) Evidence {
+	if columns.areAll(lines[0].Cells) {
 		return Evidence{ForHeader: true}
 	}
-	const maxSample = 1000
-	below := lines[min(1, len(lines)-1):min(1+maxSample, len(lines))] // a single line is compared with itself
-	for c, cell := range first.Cells {
-		cell = strings.TrimSpace(cell)
-		own, others := classOf(cell), classOfColumn(below, c)
-		switch {
-		case columns.index(cell) >= 0:
-			e.ForHeader = true
-		case own == classNumber && isNumber(cell), own&others != 0:
-			e.ForData = true
-		case others&^classLetter != 0 && isWord(cell):
-			e.ForHeader = true
-		}
-	}
-	return e
+	v := countVotes(lines, columns)
+	return Evidence{ForHeader: v.header+v.years > v.data, ForData: v.data+v.years > 0}
 }
 
-// Names are the names of columns, without their case, spaces and underscores.
+// Names are the names of columns, without their case, spaces and punctuation.
 type Names []string
 
 // NamesOf returns the Names of columns, or of the cells of a header.
@@ -54,9 +89,13 @@ func NamesOf(names ...string) (folded Names) {
 	return folded
 }
 
+// foldName keeps the punctuation of a name without letters, because 1/22/20 and 12/2/20 differ only in that.
+// It keeps a backslash too, so that the missing value \N does not name a column n.
 func foldName(name string) string {
+	hasLetter := strings.ContainsFunc(name, unicode.IsLetter)
 	return strings.Map(func(r rune) rune {
-		if r == '_' || unicode.IsSpace(r) {
+		isPunctuation := (unicode.IsPunct(r) || unicode.IsSymbol(r)) && r != '\\'
+		if r == '_' || unicode.IsSpace(r) || (hasLetter && isPunctuation) {
 			return -1
 		}
 		return unicode.ToLower(r)
@@ -82,13 +121,16 @@ type LateHeader struct {
 }
 
 // FindLateHeader looks for a header among the data, as below a title of several cells, or in files that have been
-// joined. That is a line whose cells name different columns, or a second line that has only evidence of a header.
-// hasHeader says how the first of lines is read.
+// joined. That is a line that repeats the header, or whose cells name different columns, or a second line with a
+// word in each of at least two typed columns. hasHeader says how the first of lines is read.
 func FindLateHeader(lines []Line, columns Names, hasHeader bool) *LateHeader {
-	i := slices.IndexFunc(lines[1:], columns.areNamedBy) + 1
-	mayBeTitle := len(lines) > 2 && !columns.areAll(lines[0].Cells)
-	if mayBeTitle && WeighFirstLine(lines[1:], nil) == (Evidence{ForHeader: true}) {
-		i = 1
+	i := 1 + slices.IndexFunc(lines[1:], func(line Line) bool {
+		return columns.areNamedBy(line) || (hasHeader && slices.Equal(line.Cells, lines[0].Cells))
+	})
+	if mayBeTitle := len(lines) > 2 && !columns.areAll(lines[0].Cells); mayBeTitle {
+		if v := countVotes(lines[1:], nil); v.header >= 2 && v.header == v.typedColumns && v.data == 0 {
+			i = 1
+		}
 	}
 	if i == 0 {
 		return nil
@@ -122,13 +164,10 @@ func (f *File) checkNoLateHeader(lines []Line, columns Names, hasHeader bool) *s
 	return f.errorAt(sqlerr.New(sqlerr.SyntaxError, "%s", late.What).Advise("%s", late.Fix), late.Line, -1)
 }
 
-// hasHeader reports whether Lines[Titles] is the header of a file for the table t. Without evidence it is data.
-func (f *File) hasHeader(t *schema.Table) (bool, *sqlerr.Error) {
-	switch {
-	case f.Header != "":
+// findHeader reports whether Lines[Titles] is the header of a file for the table t. Without evidence it is data.
+func (f *File) findHeader(t *schema.Table) (bool, *sqlerr.Error) {
+	if f.Header != "" {
 		return f.Header == "on", nil
-	case f.HasOldRules:
-		return f.hadHeader(t), nil
 	}
 	lines, columns := f.Lines[f.Titles:], NamesOf(t.ColumnNames()...)
 	e := WeighFirstLine(lines, columns)
@@ -154,19 +193,17 @@ func formatCells(cells []string) string {
 }
 
 // columnNamed returns the column of t that a cell of the header names, or -1. The closest spelling wins, because
-// a table may have both first_name and firstname.
-func (f *File) columnNamed(t *schema.Table, cell string) int {
+// a table may have both first_name and firstname. A cell that is equally close to both names neither.
+func columnNamed(t *schema.Table, cell string) int {
 	name := columnName(cell)
-	if name == "" {
-		return -1
-	}
 	if c := t.Column(cell); c >= 0 {
 		return c
 	}
 	c := slices.IndexFunc(t.Columns, func(c schema.Column) bool {
 		return strings.EqualFold(c.Name, name) || c.Name == strings.ReplaceAll(name, " ", "_")
 	})
-	if i := NamesOf(t.ColumnNames()...).index(cell); c < 0 && i >= 0 && !f.HasOldRules {
+	columns := NamesOf(t.ColumnNames()...)
+	if i := columns.index(cell); c < 0 && i >= 0 && columns[i+1:].index(cell) < 0 {
 		return t.Visible()[i]
 	}
 	return c
@@ -175,25 +212,22 @@ func (f *File) columnNamed(t *schema.Table, cell string) int {
 // checkHeader returns an error unless Lines[Titles] can name the columns of a new table, and the lines
 // above it are surely titles. body has the rows below it.
 func (f *File) checkHeader(table string, body []Line) *sqlerr.Error {
+	if f.Header == "on" {
+		return nil
+	}
 	head := f.Lines[f.Titles]
 	lines := f.Lines[f.Titles:][:1+len(body)]
 	e := WeighFirstLine(lines, nil)
-	if f.HasOldRules {
-		e = OldEvidence(lines)
-		e.ForData = (e.ForData && !f.IsLegacy) || slices.ContainsFunc(head.Cells, isNumber)
-	}
-	if f.Header == "off" || (f.Header == "" && e.ForData) {
+	if f.Header == "off" || e.ForData || strings.Join(head.Cells, "") == "" {
 		return f.errorAt(sqlerr.New(sqlerr.UndefinedTable,
 			"there is no table %s, and no header to create it from", schema.FormatName(table)).
 			Advise("CREATE TABLE first; if this line is the header, use HEADER ON."), head.Number, -1)
 	}
-	if f.Header == "" && !f.HasOldRules {
-		if err := f.checkNoLateHeader(lines, nil, true); err != nil {
-			return err
-		}
+	if err := f.checkNoLateHeader(lines, nil, true); err != nil {
+		return err
 	}
-	isWide := slices.ContainsFunc(lines, func(line Line) bool { return len(line.Cells) > 2 })
-	if f.Header == "on" || f.IsLegacy || isWide || e.ForHeader {
+	hasThreeColumns := slices.ContainsFunc(lines, func(line Line) bool { return len(line.Cells) > 2 })
+	if hasThreeColumns || e.ForHeader {
 		return nil
 	}
 	for _, line := range f.Lines[f.titlesAboveEmptyRow():f.Titles] {
@@ -210,11 +244,8 @@ func (f *File) checkHeader(table string, body []Line) *sqlerr.Error {
 // titlesAboveData returns the number of titles in a file without a header. As with footnotes, a line of one cell
 // is a row if it has a separator, unless an empty row sets it apart.
 func (f *File) titlesAboveData() int {
-	if f.IsLegacy {
-		return 0
-	}
 	n := f.titlesAboveEmptyRow()
-	for !f.HasOldRules && n < f.Titles && !f.Lines[n].HasSeparator {
+	for n < f.Titles && !f.Lines[n].HasSeparator {
 		n++
 	}
 	return n

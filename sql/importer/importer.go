@@ -26,24 +26,28 @@ type File struct {
 	Header string // "on", "off", or "" if unspecified
 	// Decimal is "comma" or "point", and Dates is "dmy" or "mdy". Each is "" if unspecified.
 	Decimal, Dates string
-	// IsLegacy is set for a file in a saved run of format 2 or older, which is never ambiguous.
-	IsLegacy bool
-	// HasOldRules is set for a file in a saved run of format 3 or older; see old_rules.go.
-	HasOldRules bool
-	Zone        *time.Location // of a TIMESTAMPTZ without an offset; nil is UTC
+	Zone           *time.Location // of a TIMESTAMPTZ without an offset; nil is UTC
 	Grid
+	// Convert, if it is set, returns the Lines for the table t, which is nil if it must be created. The first is the
+	// header, and each of the others is a row.
+	Convert func(t *schema.Table) []Line
+	// Definition has the columns of a new table, as in CREATE TABLE. Create infers it if it is "".
+	Definition string
+	// Refusal, if it is set, is the error of Rows. It is that of Create too, unless there is a Definition.
+	Refusal *sqlerr.Error
+
 	Left    []Skipped // all skipped lines, unlike Grid.Left; set by Rows
 	Retyped []Retyped // set if the file has created its table
 
 	// body has the lines that become rows.
-	body    []Line
-	columns []int // the table column for each file column
+	body      []Line
+	columns   []int // the table column for each file column
+	hasHeader bool
 
-	headerRead string // see HeaderRead
+	// table is the argument of Rows, and createErr is the error of Create. Only the later of the two is set.
+	table     *schema.Table
+	createErr *sqlerr.Error
 }
-
-// HeaderRead returns "on" if Rows has found a header, "off" if it has found none, and "" before that.
-func (f *File) HeaderRead() string { return f.headerRead }
 
 // Retyped is a column that is TEXT because of one value, although it is mostly numeric.
 type Retyped struct {
@@ -74,32 +78,60 @@ func (f *File) Locate(err *sqlerr.Error, row, column int) *sqlerr.Error {
 	return f.errorAt(err, f.body[row].Number, slices.Index(f.columns, column))
 }
 
-// Create returns a CREATE TABLE statement for the file. The names come from the header, the types
-// are inferred from the values, and the first column is the primary key if it is unique.
+// Create returns a CREATE TABLE statement for the file.
 func (f *File) Create(table string) (*parse.Statement, *sqlerr.Error) {
-	head := f.Lines[f.Titles]
+	f.convert(nil)
+	f.table, f.createErr = nil, nil
+	if f.Definition == "" {
+		if f.Definition, f.createErr = f.inferDefinition(table); f.createErr != nil {
+			return nil, f.createErr
+		}
+	}
+	st, syntaxErr := parse.Parse("CREATE TABLE "+parse.QuoteName(table)+" ("+f.Definition+")", parse.Pos{})
+	if syntaxErr != nil {
+		err := sqlerr.New(sqlerr.SyntaxError, "%s", syntaxErr.Message)
+		return nil, f.errorAt(err, f.Lines[f.Titles].Number, -1)
+	}
+	return st, nil
+}
+
+// convert calls Convert, if it is set.
+func (f *File) convert(t *schema.Table) {
+	if f.Convert != nil {
+		f.Lines, f.IsCanonical = f.Convert(t), true
+	}
+}
+
+// inferDefinition returns the columns of a new table. The names come from the header, the types are inferred from
+// the values, and the first column is the primary key if it is unique.
+func (f *File) inferDefinition(table string) (string, *sqlerr.Error) {
+	if f.Refusal != nil {
+		return "", f.Refusal
+	}
 	body, _ := f.withoutFootnotes(f.Lines[f.Titles+1:])
 	if err := f.checkHeader(table, body); err != nil {
-		return nil, err
+		return "", err
 	}
-	fields := make([]string, len(head.Cells))
-	for c, name := range head.Cells {
-		if columnName(name) == "" {
-			return nil, f.errorAt(sqlerr.New(sqlerr.SyntaxError, "it has no name").
-				Advise("Add one to the header."), head.Number, c)
-		}
+	fields := f.headerNames()
+	for c, name := range fields {
 		fields[c] = parse.QuoteName(columnName(name)) + " " + f.inferType(body, c).String()
 	}
 	if f.isKey(body, f.inferType(body, 0)) {
 		fields[0] += " PRIMARY KEY"
 	}
-	text := "CREATE TABLE " + parse.QuoteName(table) + " (" + strings.Join(fields, ", ") + ")"
-	st, syntaxErr := parse.Parse(text, parse.Pos{})
-	if syntaxErr != nil {
-		return nil, f.errorAt(sqlerr.New(sqlerr.SyntaxError, "%s", syntaxErr.Message), head.Number,
-			-1)
+	return strings.Join(fields, ", "), nil
+}
+
+// headerNames returns the cells of the header. An empty one, as pandas and R write it above their row names, is
+// named after its position.
+func (f *File) headerNames() []string {
+	names := slices.Clone(f.Lines[f.Titles].Cells)
+	for c, name := range names {
+		if strings.TrimSpace(name) == "" {
+			names[c] = "column" + strconv.Itoa(c+1)
+		}
 	}
-	return st, nil
+	return names
 }
 
 func isNumber(cell string) bool { return cell != "" && strings.Trim(cell, "+-.,0123456789") == "" }
@@ -205,20 +237,19 @@ func (f *File) TypeWarnings(t *schema.Table) (notes []string) {
 func (f *File) mapColumns(t *schema.Table) *sqlerr.Error {
 	head := f.Lines[f.Titles]
 	f.columns, f.body, f.Left = nil, f.Lines, slices.Clone(f.Grid.Left)
-	hasHeader, err := f.hasHeader(t)
-	if err != nil {
+	var err *sqlerr.Error
+	if f.hasHeader, err = f.findHeader(t); err != nil {
 		return err
 	}
-	if !hasHeader {
-		f.columns, f.headerRead = t.Visible(), "off"
+	if !f.hasHeader {
+		f.columns = t.Visible()
 		f.skipTitles(f.titlesAboveData())
 		return nil
 	}
-	for _, cell := range head.Cells {
-		f.columns = append(f.columns, f.columnNamed(t, cell))
-	}
-	for i, c := range f.columns {
-		switch name := head.Cells[i]; {
+	for i, name := range f.headerNames() {
+		c := columnNamed(t, name)
+		f.columns = append(f.columns, c)
+		switch {
 		case c < 0:
 			err := sqlerr.New(sqlerr.UndefinedColumn, "%s has no column %s",
 				schema.FormatTable(t), schema.FormatName(name))
@@ -234,7 +265,6 @@ func (f *File) mapColumns(t *schema.Table) *sqlerr.Error {
 	f.skipTitles(f.Titles)
 	f.Left = append(f.Left, Skipped{Line: head.Number, Why: "header"})
 	f.body = f.body[1:]
-	f.headerRead = "on"
 	return nil
 }
 
@@ -250,10 +280,15 @@ func (f *File) skipTitles(n int) {
 // NULL, except for "" in a column of text.
 func (f *File) Rows(t *schema.Table) (columns []int, rows []types.Row, notes []string,
 	_ *sqlerr.Error) {
+	f.convert(t)
+	f.table, f.createErr = t, nil
+	if f.Refusal != nil {
+		return nil, nil, nil, f.Refusal
+	}
 	if err := f.mapColumns(t); err != nil {
 		return nil, nil, nil, err
 	}
-	if f.headerRead == "off" {
+	if !f.hasHeader {
 		notes = []string{"no header: the columns are read as " +
 			phrase.Cut(kvtext.Escape(strings.Join(t.ColumnNames(), ", ")), 60)}
 	}
@@ -270,10 +305,7 @@ func (f *File) Rows(t *schema.Table) (columns []int, rows []types.Row, notes []s
 	rows = make([]types.Row, len(f.body))
 	for n, line := range f.body {
 		if len(line.Cells) > len(f.columns) {
-			return nil, nil, nil,
-				f.errorAt(sqlerr.New(sqlerr.SyntaxError, "found %d cells for %s", len(line.Cells),
-					phrase.Count(len(f.columns), "column")).
-					Advise("Quote a value that contains a separator."), line.Number, len(f.columns))
+			return nil, nil, nil, f.tooManyCells(line)
 		}
 		rows[n] = make(types.Row, len(t.Columns))
 	}
@@ -283,6 +315,15 @@ func (f *File) Rows(t *schema.Table) (columns []int, rows []types.Row, notes []s
 		}
 	}
 	return f.columns, rows, notes, nil
+}
+
+func (f *File) tooManyCells(line Line) *sqlerr.Error {
+	err := sqlerr.New(sqlerr.SyntaxError, "found %d cells for %s", len(line.Cells),
+		phrase.Count(len(f.columns), "column")).Advise("Quote a value that contains a separator.")
+	if len(f.columns) == 1 {
+		err.Fix += " If the lines above this one are titles, delete them."
+	}
+	return f.errorAt(err, line.Number, len(f.columns))
 }
 
 // convertColumn sets the values of rows that come from column c of the file, which goes into col.
@@ -325,7 +366,7 @@ func (f *File) cellAdvice(n int, cell string, kind types.Kind) string {
 	advice := cmp.Or(notationAdvice(cell, kind), cellHints[kind])
 	hasSeveralCells := func(line Line) bool { return len(line.Cells) > 1 }
 	switch {
-	case f.headerRead == "off" && n < f.Titles:
+	case !f.hasHeader && n < f.Titles:
 		advice += " If this line is a title, add an empty row below it."
 	case n > 0 && hasSeveralCells(f.body[0]) && !slices.ContainsFunc(f.body[n:], hasSeveralCells):
 		advice += " If this line is a footnote, add an empty row above it."
@@ -336,43 +377,4 @@ func (f *File) cellAdvice(n int, cell string, kind types.Kind) string {
 var cellHints = map[types.Kind]string{
 	types.Int:  "Write an integer, or nothing for NULL.",
 	types.Bool: "Write true or false, or nothing for NULL.",
-}
-
-// Statements returns SQL statements that are equivalent to the import and do not need the file. t
-// is nil if the table does not exist yet.
-func (f *File) Statements(name string, t *schema.Table) (list []string) {
-	if t == nil {
-		st, err := f.Create(name)
-		if err != nil {
-			return nil
-		}
-		if t = schema.Described(name, st.Text); t == nil {
-			return nil
-		}
-		list = append(list, st.Text)
-	}
-	columns, rows, _, _ := f.Rows(t)
-	head := "INSERT INTO " + parse.QuoteName(name)
-	if !slices.Equal(columns, t.Visible()) {
-		head += " (" + t.ColumnList(columns) + ")"
-	}
-	if slices.ContainsFunc(t.Columns, func(c schema.Column) bool {
-		return c.Sequence != nil && c.Sequence.Identity == "ALWAYS"
-	}) {
-		head += " OVERRIDING SYSTEM VALUE"
-	}
-	const longest = 64 << 10 // start a new INSERT after this many bytes
-	var tuples strings.Builder
-	for n, row := range rows {
-		values := make([]string, len(columns))
-		for i, c := range columns {
-			values[i] = row[c].Literal()
-		}
-		tuples.WriteString(", (" + strings.Join(values, ", ") + ")")
-		if tuples.Len() > longest || n == len(rows)-1 {
-			list = append(list, head+" VALUES"+tuples.String()[1:])
-			tuples.Reset()
-		}
-	}
-	return list
 }

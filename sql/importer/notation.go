@@ -103,21 +103,14 @@ func (f *File) notationOf(c int, col *schema.Column) (notation, *sqlerr.Error) {
 		return notations[f.Decimal], nil
 	case isDate && f.Dates != "":
 		return func(cell string) (string, bool) { return notations[f.Dates](withCentury(cell)) }, nil
-	case f.IsLegacy:
 	case isNumber && !f.HasCommas:
 		return f.chooseNotation(c, decimalPoint, decimalComma, decimalAdvice)
-	case isDate && f.mayPutDayFirst():
+	case isDate && f.MayPutDayFirst:
 		return f.chooseNotation(c, monthFirst, dayFirst, datesAdvice)
 	case isDate:
 		return f.chooseNotation(c, exceptSlashes(monthFirst), exceptSlashes(dayFirst), datesAdvice)
 	}
 	return asWritten, nil
-}
-
-// mayPutDayFirst reports whether the file comes from a country with a decimal comma, where a spreadsheet separates
-// cells by semicolons. Slashes are then no sign that a date has its month first.
-func (f *File) mayPutDayFirst() bool {
-	return !f.HasOldRules && (f.HasSemicolons || f.Decimal == "comma")
 }
 
 // exceptSlashes leaves a date with slashes to SQL, which reads its month first.

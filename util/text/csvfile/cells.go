@@ -28,18 +28,8 @@ var separators = []struct{ name, sign string }{{"comma", ","}, {"semicolon", ";"
 // sepLine matches Excel's "sep=" line, which declares the separator.
 var sepLine = lazy.Regexp(`^"?(?i:sep)=(.)"?[,;\t]*(\n|$)`)
 
-// IsTSV reports whether the name of a file says that it is tab-separated.
-func IsTSV(name string) bool { return strings.EqualFold(path.Ext(name), ".tsv") }
-
-// SeparatorName returns the name of the file's separator, or the character if it has none.
-func (f *File) SeparatorName() string {
-	for _, s := range separators {
-		if s.sign == f.Separator {
-			return s.name
-		}
-	}
-	return f.Separator
-}
+// isTSV reports whether the name of a file says that it is tab-separated.
+func isTSV(name string) bool { return strings.EqualFold(path.Ext(name), ".tsv") }
 
 // parseRows splits text into rows, and records the numbers of the empty lines between them.
 // The separator is the one given, else the one in a sep= line, else the one that yields the most
@@ -71,7 +61,7 @@ func detectSeparator(text string, o Options) (string, *Error) {
 	switch {
 	case len(candidates) == 1:
 		return candidates[0], nil
-	case IsTSV(o.Name) && slices.Contains(candidates, tab):
+	case isTSV(o.Name) && slices.Contains(candidates, tab):
 		return tab, nil
 	}
 	for _, separator := range candidates {

@@ -6,6 +6,7 @@
 package csvfile
 
 import (
+	"slices"
 	"strings"
 	"unicode"
 
@@ -75,6 +76,37 @@ func Read(src []byte, o Options) (*File, *Error) {
 		return nil, err
 	}
 	return f, f.parseRows(text, o)
+}
+
+// IsDoubleSpaced reports whether the file has several rows, and an empty one between each two.
+func (f *File) IsDoubleSpaced() bool {
+	followsRow := func(r Row) bool {
+		_, followsEmptyRow := slices.BinarySearch(f.Empty, r.Number-1)
+		return !followsEmptyRow
+	}
+	return len(f.Rows) > 2 && !slices.ContainsFunc(f.Rows[1:], followsRow)
+}
+
+// Format returns a file with commas, from which Read gets the cells and the EmptyStrings of rows again. Package
+// encoding/csv cannot write an empty cell in quotes.
+func Format(rows []Row) string {
+	var text strings.Builder
+	for i, row := range rows {
+		cells, numQuoted := slices.Clone(row.Cells), 0
+		for c, cell := range cells {
+			needsQuotes := strings.ContainsAny(cell, "\",\n") || cell != strings.TrimFunc(cell, isBlank)
+			if needsQuotes || slices.Contains(row.EmptyStrings, c) {
+				cells[c] = quote(cell)
+				numQuoted++
+			}
+		}
+		// In a file that quotes every cell, "" would be no empty string.
+		if i == 0 && numQuoted == len(cells) {
+			cells = append(cells, "")
+		}
+		text.WriteString(strings.Join(cells, ",") + "\n")
+	}
+	return text.String()
 }
 
 // IsEditable reports whether Edit can keep the bytes of the other cells. Some legacy encodings have

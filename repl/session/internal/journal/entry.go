@@ -70,18 +70,15 @@ type Elapsed struct {
 // Import is what an IMPORT read from its file. The journal keeps it, because the file may have
 // changed or gone by the time of a BACK or SAVE.
 type Import struct {
-	Source   []byte // the content of the file
-	Table    *sheet.Table
-	Grid     importer.Grid // replaces Table for IMPORT INTO
+	Table *sheet.Table
+	// Parsed replaces Table for IMPORT INTO. File is the copy of it that the latest run of the statement has read.
+	Parsed, File *importer.File
+
 	Inserted bool          // the rows were inserted into the SQL table
 	Created  bool          // the IMPORT created that table
 	Waited   bool          // the statement's first result was Waiting
 	Failed   bool          // its first result was an error
 	Err      *result.Error // if set, nothing was written
-
-	// Separator and Header are the options with which the file was read, or "" if it did not get so far.
-	Separator, Header string
-	Zone              *time.Location // the session's time zone, for IMPORT INTO
 }
 
 // LoadInput is what the user did during a LOAD, so that BACK and SAVE can reproduce the run.
