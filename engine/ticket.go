@@ -35,27 +35,30 @@ func (t *Txn) Submit(op Op) *Ticket {
 // it returns the result, which is valid until the next call, and otherwise the ticket.
 // elapsed is the virtual time that has passed.
 //
-// If parent is not empty, op must be a locking Scan of one key, and lock the parent in shared mode in
-// the request for its own lock. If it cannot, or would have to wait for the parent, it fails with
-// ErrLocked for that key, and has no effect.
+// If parent is not empty, op must be a locking Scan of one key, and lock the parent in shared mode
+// in the request for its own lock. If it cannot, or would have to wait for the parent, it fails
+// with ErrLocked for that key, and has no effect.
 func (t *Txn) Do(op *Op, parent string) (result *Result, pending *Ticket, elapsed int64) {
 	return do(t, op, parent, nil)
 }
 
-// LockBatch is Txn.Do for a batched read with Exclusive and NoWait, which must lock keys in one request.
-// keys has those of op, and then any that are only locked. If one request cannot do that, or a key is
-// not free, op fails with ErrLocked, and has no effect.
-func (Tooling) LockBatch(t *Txn, op *Op, keys []string) (result *Result, pending *Ticket, elapsed int64) {
+// LockBatch is Txn.Do for a batched read with Exclusive and NoWait, which must lock keys in one
+// request. keys has those of op, and then any that are only locked. If one request cannot do that,
+// or a key is not free, op fails with ErrLocked, and has no effect.
+func (Tooling) LockBatch(
+	t *Txn, op *Op, keys []string,
+) (result *Result, pending *Ticket, elapsed int64) {
 	return do(t, op, "", keys)
 }
 
-func do(t *Txn, op *Op, parent string, batch []string) (result *Result, pending *Ticket, elapsed int64) {
+func do(t *Txn, op *Op, parent string, batch []string) (*Result, *Ticket, int64) {
 	mu := txnMutex(t)
 	mu.LockToRun()
 	defer mu.Unlock()
 	mu.FinishSyncs()
 	before := txnOf(t).Clients().Now()
 	result, tk := txnOf(t).SubmitAndSettle(op, parent, batch)
+	var pending *Ticket
 	if tk != nil {
 		pending = (*Ticket)(tk.Handle())
 	}

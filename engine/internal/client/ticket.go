@@ -115,11 +115,11 @@ func (t *Txn) SubmitAndSettle(op *view.Op, parent string, batch []string) (*view
 	if t.coord != nil {
 		t.coord.ReadsWithLock = true
 	}
-	shared := &c.sched.World.Shared
-	if parent != "" && !(t.reachesCoordinator(op) && t.coord.LockWithParent((*txn.Op)(op), parent, shared)) {
+	shared, txnOp := &c.sched.World.Shared, (*txn.Op)(op)
+	if parent != "" && !(t.reachesCoordinator(op) && t.coord.LockWithParent(txnOp, parent, shared)) {
 		return &view.Result{Err: &view.Error{Kind: view.ErrLocked, Key: parent}}, nil
 	}
-	if batch != nil && !(t.reachesCoordinator(op) && t.coord.LockAsBatch((*txn.Op)(op), batch, shared)) {
+	if batch != nil && !(t.reachesCoordinator(op) && t.coord.LockAsBatch(txnOp, batch, shared)) {
 		return &view.Result{Err: &view.Error{Kind: view.ErrLocked, Key: op.Key}}, nil
 	}
 	tk := c.settledTicket

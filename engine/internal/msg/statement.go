@@ -111,7 +111,8 @@ type LockReply struct {
 	Batch []BatchGrant
 }
 
-// BatchGrant is the lock on one key of a batch. Version is the key's newest, or zero if it has none.
+// BatchGrant is the lock on one key of a batch. Version is the key's newest, or zero if it has
+// none.
 type BatchGrant struct {
 	base.HeldLock
 	Version base.Version
@@ -169,7 +170,8 @@ func (m *Lock) Facts() base.Facts {
 	return base.Facts{Key: m.Key, Value: describeOthers(len(m.Batch))}
 }
 
-// describeOthers describes the keys of a batch of locks after the first. It returns "" if there are none.
+// describeOthers describes the keys of a batch of locks after the first. It returns "" if there are
+// none.
 func describeOthers(numKeys int) string {
 	if numKeys < 2 {
 		return ""

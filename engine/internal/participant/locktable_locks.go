@@ -101,8 +101,8 @@ func (lt *lockTable) grant(m *msg.Lock, rec *record, i base.Incarnation) base.Gr
 	return g
 }
 
-// grantParent grants the shared lock on m.Parent if that is in span and free, and reports whether it
-// has. Either answer goes into reply.
+// grantParent grants the shared lock on m.Parent if that is in span and free, and reports whether
+// it has. Either answer goes into reply.
 func (lt *lockTable) grantParent(
 	m *msg.Lock, span *base.Span, i base.Incarnation, reply *msg.LockReply, out *effect.List,
 ) bool {
@@ -118,8 +118,8 @@ func (lt *lockTable) grantParent(
 	return true
 }
 
-// grantBatch grants the exclusive locks on m.Batch if all its keys are in span and free. Either answer
-// goes into reply.
+// grantBatch grants the exclusive locks on m.Batch if all its keys are in span and free. Either
+// answer goes into reply.
 func (lt *lockTable) grantBatch(
 	m *msg.Lock, span *base.Span, i base.Incarnation, reply *msg.LockReply, out *effect.List,
 ) {
@@ -145,9 +145,11 @@ func (lt *lockTable) grantBatch(
 	}
 }
 
-// grantFree is grant for a free key on which the transaction may have a lock already, as it has if m
-// is a duplicate or an upgrade.
-func (lt *lockTable) grantFree(m *msg.Lock, rec *record, i base.Incarnation, out *effect.List) base.Grant {
+// grantFree is grant for a free key on which the transaction may have a lock already, as it has if
+// m is a duplicate or an upgrade.
+func (lt *lockTable) grantFree(
+	m *msg.Lock, rec *record, i base.Incarnation, out *effect.List,
+) base.Grant {
 	if h := holdOf(rec, m.Txn); h != nil {
 		h.seq = max(h.seq, m.Seq)
 		entryOf(rec).exclusive = entryOf(rec).exclusive || !m.Shared

@@ -8,12 +8,12 @@ import (
 	"conclave/engine/view"
 )
 
-// One request can lock several keys of a range exclusively, and read them (rule L9 in protocol.md). It
-// locks all or none, and never waits.
+// One request can lock several keys of a range exclusively, and read them (rule L9 in protocol.md).
+// It locks all or none, and never waits.
 
-// LockAsBatch makes the next operation, a batched read FOR UPDATE NOWAIT, take its locks with such a
-// request. keys has the keys of op, and then any that are only locked. It does nothing and returns
-// false if the request is not possible.
+// LockAsBatch makes the next operation, a batched read FOR UPDATE NOWAIT, take its locks with such
+// a request. keys has the keys of op, and then any that are only locked. It does nothing and
+// returns false if the request is not possible.
 func (t *Txn) LockAsBatch(op *Op, keys []string, shared *effect.Shared) bool {
 	hasForm := op.Keys != nil && op.Lock == view.Exclusive && op.IfLocked == view.NoWait
 	if !hasForm || !t.mayCombineRequests(shared) {
@@ -38,7 +38,8 @@ func (l *lockState) reserve(n int) {
 	}
 }
 
-// takeBatch records the locks of a batch, and completes the operation with the versions in the reply.
+// takeBatch records the locks of a batch, and completes the operation with the versions in the
+// reply.
 func (s *statement) takeBatch(m *msg.LockReply, out *effect.List) {
 	t := s.txn
 	if m.Failure.Code != msg.None {

@@ -6,8 +6,9 @@ import (
 	"conclave/engine/view"
 )
 
-// The request with which a SCAN of one key FOR UPDATE locks and reads a row can also take the shared
-// lock on its parent, the table (rule L9 in protocol.md). It may wait for the row, but not for the parent.
+// The request with which a SCAN of one key FOR UPDATE locks and reads a row can also take the
+// shared lock on its parent, the table (rule L9 in protocol.md). It may wait for the row, but not
+// for the parent.
 
 // LockWithParent makes the next operation, op, lock the key parent too. It does nothing and returns
 // false unless op is such a scan, and a single request can do both.
