@@ -139,8 +139,8 @@ var inspectRows = []Row{
 		Example: "PUT bob 1; TRACE 20"},
 	{Form: "STATUS [txn]", Stmt: Status{}, Does: Inspects | Portable,
 		Text: "Shows the outcome of a transaction (by default this session's last) and its record " +
-			"in each node's log. The outcome is committed, aborted, partial (committed on some " +
-			"participants only, so do not retry it), indoubt, active or unknown.",
+			"in each node's log. The outcome is committed, aborted, partial (its nodes disagree, as " +
+			"in a partial or lost commit, so do not retry it), indoubt, active or unknown.",
 		Example: "PUT bob 1; STATUS T1 => COMMITTED"},
 	{Form: "DIAGRAM [txn|range] [TO file]", Stmt: Diagram{}, Does: Inspects,
 		Text: "Draws the messages of a transaction (by default this session's last) as a " +

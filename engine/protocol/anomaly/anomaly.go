@@ -30,7 +30,7 @@ var Kinds = []Kind{
 		"CHECK STRICT: a G-nonadjacent cycle that needs the order of real time"},
 	{"G2-item-realtime", "", "CHECK STRICT: a G2-item cycle that needs the order of real time"},
 	{"G2-realtime", "", "CHECK STRICT: a G2 cycle that needs the order of real time"},
-	{"atomicity", "", "a transaction committed, but not at all of its participants"},
+	{"atomicity", "", "a transaction committed on one node, but not on another"},
 	{"durability", "", "a write that was acknowledged as COMMITTED is missing"},
 	{"heuristic", "",
 		"a heuristic decision (RESOLVE) differs from the real one in outcome or timestamp"},
