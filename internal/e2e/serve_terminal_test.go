@@ -51,7 +51,7 @@ func TestServedDashboard(t *testing.T) {
 		t.Fatalf("COMMIT did not wait: %v", <-committed)
 	}
 	x.Type(":KILL n1\r")
-	x.Shows("T3 of ann is in doubt on n2")
+	x.Shows("T3 of ann is in doubt on n1 and n2")
 	var failure *pgconn.PgError
 	if err := <-committed; !errors.As(err, &failure) || failure.Code != "40003" {
 		t.Errorf("COMMIT returned %v, want an unknown outcome", err)
