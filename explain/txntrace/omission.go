@@ -143,6 +143,13 @@ func (t *Txn) hasUnbackedCommit() bool {
 	})
 }
 
+// HasLockAfterEnd reports whether a secondary of Percolator has lost its unforced COMMITTED record, and so has its
+// lock again, although the transaction has ended.
+func (t *Txn) HasLockAfterEnd() bool {
+	hasEnded := t.Protocol == protocol.Percolator && t.LastRecord(view.RecordEnd) != nil
+	return hasEnded && t.Omits(safety.ForcedCommit) && slices.ContainsFunc(t.Ending.Uninformed, t.HasForgotten)
+}
+
 // AnswersAbort reports whether the coordinator, once it is up, answers abort to an inquiry about an UnbackedCommit.
 func (t *Txn) AnswersAbort() bool {
 	isForgotten := t.Coordinator.Crash != nil || t.Coordinator.IsFinished
