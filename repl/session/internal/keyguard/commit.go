@@ -177,7 +177,8 @@ func (j *judge) reportRow(row rowRef, written []string) {
 		return
 	}
 	var effects catalog.Effects
-	if owned := row.ownedKey(); row.table.ByColumn && slices.Contains(written, owned) {
+	if row.table.ByColumn && slices.Contains(written, row.ownedKey()) {
+		owned := row.ownedKey()
 		values, _ := j.store.Preview(owned, owned+"\x00", []uint64{j.own.ID})
 		if len(values) == 0 {
 			effects = catalog.DeletesRowByKey
