@@ -17,7 +17,7 @@ type arg struct {
 	limit func(*limits, string)
 	noun  string // what LIMIT errors call a numeric argument
 	unit  string // what may follow the digits of a number
-	// adviceOnWhiteSpace ends the error for a further word after an argument that ends its statement. It may be "".
+	// adviceOnWhiteSpace ends the error for a further word after the argument. It may be "".
 	adviceOnWhiteSpace string
 }
 

@@ -17,9 +17,9 @@ const maxChoices = 9
 
 var (
 	askKeywords = []string{"CHOICES", "ANSWER"}
-	aQuestion   = &arg{description: "a question in quotes"}
-	aChoice     = &arg{description: "a choice"}
-	anAnswer    = &arg{description: "an answer"}
+	aQuestion   = &arg{description: "a question in quotes", adviceOnWhiteSpace: ": quote a question of several words"}
+	aChoice     = &arg{description: "a choice", adviceOnWhiteSpace: ": quote a choice of several words"}
+	anAnswer    = &arg{description: "an answer", adviceOnWhiteSpace: ": quote an answer of several words"}
 )
 
 // read and write implement customSyntax: they parse and format the statement.

@@ -16,13 +16,18 @@ func TestAsk(t *testing.T) {
 		}
 	}
 	for line, want := range map[string]string{
-		"ASK why":                       "expected CHOICES or ANSWER",
-		"ASK CHOICES a b ANSWER a":      "separate them with |",
-		"ASK CHOICES a | b ANSWER c":    `"c" is not one of the choices`,
-		"ASK CHOICES a | A ANSWER a":    "listed twice",
-		"ASK CHOICES a | ANSWER a":      "expected a choice",
-		`ASK ANSWER " "`:                "expected an answer",
-		"AFTER 1s ASK why ANSWER a | b": "AFTER cannot run ASK",
+		"ASK why":                          "expected CHOICES or ANSWER",
+		"ASK CHOICES a b ANSWER a":         "separate them with |",
+		"ASK CHOICES a | b c ANSWER a":     "quote a choice",
+		"ASK CHOICES a | b c | d ANSWER a": "quote a choice",
+		"ASK why not ANSWER a":             "quote a question",
+		"ASK why ANSWER a b":               "quote an answer",
+		"ASK CHOICES a | b ANSWR a":        "did you mean ANSWER?",
+		"ASK CHOICES a | b ANSWER c":       `"c" is not one of the choices`,
+		"ASK CHOICES a | A ANSWER a":       "listed twice",
+		"ASK CHOICES a | ANSWER a":         "expected a choice",
+		`ASK ANSWER " "`:                   "expected an answer",
+		"AFTER 1s ASK why ANSWER a | b":    "AFTER cannot run ASK",
 	} {
 		if _, errs := ParseLine(line, 1); len(errs) == 0 || !strings.Contains(errs[0].Message, want) {
 			t.Errorf("%s: got %v, want %s", line, errs, want)

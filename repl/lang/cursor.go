@@ -396,7 +396,11 @@ func (c *cursor) hint(t *token) string {
 		if c.row != nil && (c.row.operation().EndsInValue() || c.row.Word == "EXPECT") {
 			return ": quote a value that contains white space"
 		}
-		if len(c.toks) > 1 && len(c.keywords()) == 0 && c.lastText != nil {
+		// The word is no misspelled keyword if none is valid here, or if a valid one follows.
+		keywords := c.keywords()
+		isValidKeyword := func(later token) bool { return later.kind == kWord && foldIn(later.text, keywords) }
+		isSurplus := len(keywords) == 0 || slices.ContainsFunc(c.toks, isValidKeyword)
+		if len(c.toks) > 1 && isSurplus && c.lastText != nil {
 			return c.lastText.adviceOnWhiteSpace
 		}
 	}

@@ -317,7 +317,8 @@ var clusterRows = []Row{
 		Text: "Asks a question, which can also be in the SAY before it. On a terminal it waits like " +
 			"PAUSE: the student types or picks an answer and sees whether it is right, Enter skips, and " +
 			"a statement runs. The script ends with the score. In a pipe or a test it only prints the " +
-			"question. Without CHOICES the answer is free text, in any case.",
+			"question. Without CHOICES the answer is free text, in any case. Quote a question, " +
+			"a choice or an answer of several words.",
 		Example: `ASK "Which node has zoe?" CHOICES n1 | n2 | n3 ANSWER n3`},
 	{Form: "SOURCE file", Stmt: Source{},
 		Does: Inspects | trait.External | Unsaved | trait.ChangesDisk | Portable,
