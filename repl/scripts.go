@@ -74,6 +74,13 @@ func parseAll(o *Options) ([]script, bool) {
 	return scripts, ok
 }
 
+// CheckSyntax prints the syntax errors of a file or lesson, and reports whether it has none.
+func CheckSyntax(o Options, name string) bool {
+	o.Names = []string{name}
+	_, ok := parseAll(&o)
+	return ok
+}
+
 // fixInFile returns the statements that correct a syntax error of a script, or "".
 func (o *Options) fixInFile(e *lang.Error) string {
 	meant, _ := lang.ParseLine(e.Meant, 1)

@@ -99,6 +99,9 @@ the same way.`,
 			name := l.Name
 			if l.File() == args[0] {
 				name = args[0]
+				if !repl.CheckSyntax(*o, name) {
+					return exitUsage
+				}
 			}
 			o.IsLesson = true
 			return repl.Begin(o, "LESSON "+lang.Quote(name))
