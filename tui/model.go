@@ -292,6 +292,9 @@ func (m *model) displayedScene() *scene.Scene {
 	s.Now += m.playback.timeOffset
 	s.Notice = cmp.Or(m.notice, s.Notice, m.status.Warning)
 	m.showQuestion(&s)
+	if s.Notice == "" && s.Step.Facts.HasHiddenCaption {
+		s.Notice = "captions that may no longer fit are hidden: u undoes your change"
+	}
 	return &s
 }
 

@@ -5,6 +5,9 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"conclave/tui/internal/screen"
+	"conclave/tui/internal/watch"
 )
 
 // TestPlainLecture plays a script without any comment, which has three acts, two questions and a missing rule.
@@ -114,4 +117,63 @@ func TestWhyDoesNotRepeatTheCaptionOfAnAccount(t *testing.T) {
 	const script = "SAY It commits as T1.\nBEGIN; PUT a 1; PUT zoe 2\nCOMMIT\n"
 	s := newHarness(t, script, 80, 24).press("#4", "enter", ":KILL n1 AT votes.in", "enter", ":COMMIT", "enter")
 	s.press(":WHY", "enter").showsOnce("T1 is in doubt")
+}
+
+func TestOpenQuestionHidesWhatFollows(t *testing.T) {
+	const script = "ASK \"Which node must die?\" CHOICES n1 | n2 | n3 ANSWER n1\nKILL n1\n"
+	s := newHarness(t, script, 80, 24).press("space").shows("Which node must die?").hides("KILL n1")
+	s.m.ui.Focus.Panel = screen.Script
+	s.shows("ASK …").hides("KILL n1")
+	s.m.ui.Focus = defaultFocus
+	s.press("a", "enter").shows("✓ right", "next  KILL n1")
+}
+
+func TestHiddenCaptionTakesNoKeyPress(t *testing.T) {
+	const notice = "are hidden: u undoes"
+	for _, script := range []string{
+		"SAY One\nPUT a 1\nSAY Two\nPUT a 2\nSAY Three\n",
+		"SAY One\nPUT a 1\nSAY Two\nPAUSE\nPUT a 2\nSAY Three\n",
+		"# steps: paragraphs\nSAY One\n\nPUT a 1\n\nSAY Two\nGET a # hidden\n\nPUT a 2\n\nSAY Three\n",
+	} {
+		s := newHarness(t, script, 80, 24).press("#2", "enter", ":KILL n3", "enter")
+		s.press("space").shows("step 4 of 5", "PUT a 2", notice).hides("Two", "press space")
+		s.press("space").shows("finished", notice).hides("Three")
+		s.press("u", "space").shows("┃ Two").hides(notice)
+	}
+	s := newHarness(t, "PUT a 1\nSAY Two\nASK Why ANSWER x\nPUT a 2\n", 80, 24).press("space", ":KILL n3", "enter")
+	s.press("space").shows("┃ Two", "┃ Why").hides(notice)
+}
+
+func TestPauseAtAnErrorNamesItsPlace(t *testing.T) {
+	s := newHarness(t, "KILL n1\nGET bob\nSAY That failed.\nRECOVER n1\n", 80, 24)
+	s.press("g").shows("┃ That failed.", "paused at line 4, because of the error in line 2")
+}
+
+func TestHiddenStepRunsWithTheNext(t *testing.T) {
+	const script = "# steps: paragraphs\nPUT a 1 # hidden\n\nGET a => 1 # hidden\n\nSAY Hello\nGET a\n"
+	s := newHarness(t, script, 80, 24)
+	s.press("space").shows("┃ Hello", "step 3 of 3")
+	s.press("B").shows("step 0 of 3")
+	s.press("#1", "enter").shows("step 1 of 3")
+}
+
+func TestReloadKeepsTheAnswersToUnchangedQuestions(t *testing.T) {
+	const sum, other = "ASK \"Two plus two?\" ANSWER 4\n", "ASK \"One plus three?\" ANSWER 4\n"
+	for edited, want := range map[string]string{
+		sum + "PUT a 1\nSAY The end.\n":         "1 of 1 right",
+		"PUT b 1\n" + other + sum + "PUT a 1\n": "1 of 2 right, 1 skipped",
+		sum + sum + "PUT a 1\n":                 "1 of 2 right, 1 skipped",
+		other + "PUT a 1\n":                     "0 of 1 right, 1 skipped",
+	} {
+		s := newHarness(t, sum+"PUT a 1\nSAY The edn.\n", 80, 24)
+		s.press("space", "4", "enter", "g").shows("1 of 1 right")
+		r := &reloader{m: s.m, shown: watch.Of(s.m.driver.Script(), nil), pending: watch.Of(parseScript(t, edited), nil)}
+		s.runCmd(r.start())
+		s.shows(want)
+	}
+}
+
+func TestResultListCountsTheMessagesThatWhyCounts(t *testing.T) {
+	s := newHarness(t, "SET mode locking\nMSET alice 1 zoe 2\nPUT bob 1\n", 120, 40).press("g")
+	s.press("@").shows("in two phases, 8 messages").hides("12 messages")
 }

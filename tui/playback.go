@@ -104,7 +104,10 @@ func (m *model) updatePlayState() {
 		p.halt()
 		// The command must report the error even if the user quits here, or types a statement.
 		d.Sessions().Tooling().PassErrorsOfLine(errorLine)
-		m.notice = fmt.Sprintf("paused after the error in line %d: space goes on", errorLine)
+		// Captions and other sessions' statements may have run since the error.
+		script := &m.scene.Script
+		m.notice = fmt.Sprintf("paused at line %d, because of the error in line %d: space goes on",
+			script.Lines[script.Next].Number, errorLine)
 	case isAtPauseStatement:
 		p.state = p.state.paused()
 	}

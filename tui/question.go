@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -22,6 +23,8 @@ type questionState struct {
 	picked  int            // the index of the selected choice, or noChoice
 	// ended is set if the script has run to its end, which may be a question, without a failure.
 	ended bool
+	// isReloading means that the driver's next script is an edited version of script.
+	isReloading bool
 }
 
 // noChoice is the index of a question's choice, or of a completion, while none is selected.
@@ -47,7 +50,7 @@ type question struct {
 func (m *model) updateQuestion() {
 	s := &m.questions
 	if script := m.driver.Script(); script != s.script {
-		*s = questionState{script: script, answers: map[int]string{}}
+		*s = questionState{script: script, answers: s.answersKeptIn(script)}
 		// A half-typed answer was for the old script.
 		m.answerInput.started = nil
 	}
@@ -68,6 +71,29 @@ func (m *model) updateQuestion() {
 			m.notice = lang.Escape(err.Error())
 		}
 	}
+}
+
+// answersKeptIn returns the answers with which another script starts. Only a reload keeps any: those to the
+// questions that it has not changed. Identical questions are matched in order.
+func (s *questionState) answersKeptIn(edited *drive.Script) map[int]string {
+	kept := map[int]string{}
+	if !s.isReloading {
+		return kept
+	}
+	byText := map[string][]string{}
+	for i, st := range s.script.Statements() {
+		if _, isAsk := st.Node.(lang.Ask); isAsk {
+			byText[st.Canonical()] = append(byText[st.Canonical()], s.answers[i])
+		}
+	}
+	for i, st := range edited.Statements() {
+		if answers := byText[st.Canonical()]; len(answers) > 0 {
+			kept[i] = answers[0]
+			byText[st.Canonical()] = answers[1:]
+		}
+	}
+	maps.DeleteFunc(kept, func(_ int, answer string) bool { return answer == "" })
+	return kept
 }
 
 // unanswered returns the current question if it has no answer yet, and otherwise nil.
@@ -92,7 +118,7 @@ func (s *questionState) skipFinalQuestion() bool {
 }
 
 // showQuestion adds the choices or the verdict to the caption of sc, and the score to a script that
-// has ended. It hides the alarms that could give the answer away.
+// has ended. It hides what could give the answer away: some alarms, and the statements that follow.
 func (m *model) showQuestion(sc *scene.Scene) {
 	s := &m.questions
 	if s.current != nil {
@@ -101,6 +127,8 @@ func (m *model) showQuestion(sc *scene.Scene) {
 	if s.unanswered() != nil {
 		sc.Alarms = sc.QuestionAlarms
 		sc.Step.Facts.IsSuccessAnnounced = false
+		sc.Step.Next = ""
+		sc.Script.Lines = sc.Script.Lines[:sc.Script.Next]
 	}
 	m.ui.State.HasQuestion = s.current != nil
 	// A web page sets HidesCaption, and shows the captions and the score itself.

@@ -171,6 +171,7 @@ func (r *reloader) start() tea.Cmd {
 	r.latest = outcome
 	r.isReloading = true
 	r.wasCutShort = false
+	m.questions.isReloading = true
 	m.replaceDriver(drive.New(sess, edited.Script))
 	return m.submit(func(d *drive.Driver) error {
 		here, outline := bookmarkOf(old), watch.Outline(d.Player().Outline())

@@ -60,8 +60,11 @@ func (d *Driver) runCaption(g stmtGroup) {
 }
 
 // Spoke reports whether the last action showed a new caption.
-func (d *Driver) Spoke() bool {
-	if len(d.undo) == 0 || len(d.caption.lines) == 0 || d.caption.isStale {
+func (d *Driver) Spoke() bool { return d.hasNewCaption() && !d.caption.isStale }
+
+// hasNewCaption reports whether the last action ran a caption, which may be stale.
+func (d *Driver) hasNewCaption() bool {
+	if len(d.undo) == 0 || len(d.caption.lines) == 0 {
 		return false
 	}
 	before := d.undo[len(d.undo)-1].caption.lines

@@ -121,6 +121,12 @@ func (in *inspection) checkLine(
 		if numEarlier := len(kept[i].Warnings) - len(want[i].Warnings); want[i].Resumed && numEarlier > 0 {
 			want[i].Warnings = slices.Concat(kept[i].Warnings[:numEarlier], want[i].Warnings)
 		}
+		// An autocommit write has the count of WHY, which begins at the commit.
+		if r := &want[i]; r.HasAuto && r.Auto.CommitTS != 0 {
+			if n := int64(txntrace.Of(in.c, idOf(r.Txn)).Cost().Messages); n > 0 {
+				r.Cost.Messages = min(r.Cost.Messages, n)
+			}
+		}
 	}
 	in.equal("the results of the line", kept, want)
 	omitted := onlyIf(in.shownPlay().Entries == nil, len(results)-len(kept))
@@ -381,14 +387,7 @@ func (in *inspection) wantResult(r *session.Result, isNew bool) scene.Result {
 	isRequestedPicture := (isA[lang.Diagram](r.Stmt) && in.d.isDiagramRequested) ||
 		(isA[lang.Timeline](r.Stmt) && in.d.timeline.isRequested) || isA[lang.Raft](r.Stmt)
 	isShown := slices.Contains(in.d.tables, r) || (isNew && isRequestedPicture && in.s.Step.Tables == nil)
-	named := *in.d.withTxnNames(r)
-	r = &named
-	// The subject's autocommit statement has the count of WHY, which begins at the commit.
-	if txn := idOf(r.Txn); r.HasAuto && txn != 0 && txn == in.s.Step.Subject {
-		if n := int64(txntrace.Of(in.c, txn).Cost().Messages); n > 0 {
-			r.Cost.Messages = min(r.Cost.Messages, n)
-		}
-	}
+	r = in.d.withTxnNames(r)
 	row := scene.Result{
 		Session:   r.Session,
 		Statement: cut(r.Statement, maxDetailLen),

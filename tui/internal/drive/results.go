@@ -54,7 +54,7 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row scene.Resul
 	row.Statement = sanitizeSentence(strings.ReplaceAll(r.Statement, "\n", " "), maxDetailLen)
 	named := b.driver.withTxnNames(r)
 	row.Answer, row.Status = answerOf(named)
-	row.Detail = b.resultDetail(b.withCostOfCommit(named))
+	row.Detail = b.resultDetail(named)
 	row.IsNew = isNew
 	row.IsTrivial = r.Begun != nil || isPlainSuccess(r)
 	// KILL, for example, is part of no transaction, even if its session has an open one.
@@ -124,21 +124,20 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row scene.Resul
 	return row
 }
 
-// withCostOfCommit returns r with the messages that WHY counts, if r is the subject's autocommit statement.
-// The cost of such a statement includes the reads and lock requests that precede its commit.
-func (b *sceneBuilder) withCostOfCommit(r *session.Result) *session.Result {
+// countMessagesOfCommit gives an autocommit statement the number of messages that WHY counts. The cost of
+// such a statement includes the reads and lock requests that precede its commit.
+func (d *Driver) countMessagesOfCommit(r *session.Result) {
+	// Reading the trace is slow, and needless for a statement that has only a commit's request and reply.
+	const minMessages = 2
+	if !r.HasAuto || r.Auto.CommitTS == 0 || r.Cost.Messages <= minMessages {
+		return
+	}
 	txn := focus.ParseTxn(r.Txn)
-	if !r.HasAuto || txn == 0 || txn != b.subject.ID {
-		return r
+	events := d.sess.Cluster().Tooling().TxnEvents(txn)
+	// The count is 0 if the trace lacks the commit.
+	if numMessages := txntrace.Read(events, txn).Cost().Messages; numMessages > 0 {
+		r.Cost.Messages = min(r.Cost.Messages, int64(numMessages))
 	}
-	// The count is 0 if the trace lacks the commit, and it grows with a later recovery.
-	numMessages := int64(b.model(txn).Cost().Messages)
-	if numMessages == 0 || numMessages >= r.Cost.Messages {
-		return r
-	}
-	corrected := *r
-	corrected.Cost.Messages = numMessages
-	return &corrected
 }
 
 // isShownAbove reports whether the text of r is still in the picture's place: as a table that has not been

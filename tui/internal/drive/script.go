@@ -265,9 +265,7 @@ func (s *Script) joinsNext(g stmtGroup) bool {
 	return isCaptionedRaft || s.isSetup(g.stmt) || areAdjacentTables
 }
 
-// configures reports whether g is a CLUSTER, SET, INVARIANT or RESET that is a step of its own, but has
-// nothing to show. The key press that runs it also runs the next step. It keeps its step number, because
-// --step and stored links refer to those numbers.
+// configures reports whether g is a CLUSTER, SET, INVARIANT or RESET that is a step of its own.
 func (s *Script) configures(g stmtGroup) bool {
 	if s.byParagraph || g.isCaption() {
 		return false
@@ -279,12 +277,32 @@ func (s *Script) configures(g stmtGroup) bool {
 	return false
 }
 
-// keyPressEnd returns the index after the statements that one key press runs, if it starts at statement i.
+// runsWithNextStep reports whether g ends a step that has nothing to show, so that its key press also runs the
+// next step. Such a step only configures the cluster, or has only hidden statements and expectations. While
+// the captions are stale, SAY and PAUSE show nothing either. The step keeps its number, because --step and
+// stored links refer to those numbers.
+func (s *Script) runsWithNextStep(g stmtGroup, isCaptionStale bool) bool {
+	isShown := func(st lang.Statement) bool {
+		switch st.Node.(type) {
+		case lang.Say, lang.Pause:
+			return !isCaptionStale
+		case lang.Expect:
+			return false
+		}
+		return !s.isHidden(st)
+	}
+	step := s.stmts[s.stepBegin(g.from):g.to]
+	return s.configures(g) || (g.to < len(s.stmts) && !slices.ContainsFunc(step, isShown))
+}
+
+// keyPressEnd returns the index after the statements that one key press runs, if it starts at statement i,
+// in a run that the user has not changed.
 func (s *Script) keyPressEnd(i int) int {
+	const isCaptionStale = false
 	for i < len(s.stmts) {
 		g := s.groupAt(i)
 		i = g.to
-		if !s.joinsNext(g) && !s.configures(g) {
+		if !s.joinsNext(g) && !s.runsWithNextStep(g, isCaptionStale) {
 			break
 		}
 	}

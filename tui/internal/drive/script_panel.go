@@ -79,6 +79,7 @@ func (b *sceneBuilder) addScriptFacts(facts *scene.Facts) {
 	if passed := d.errorAhead(); passed != nil {
 		facts.ErrorLine = passed.Line
 	}
+	facts.HasHiddenCaption = b.accountReplacesCaption && d.hasNewCaption()
 	facts.StopAdvice = d.stopAdvice
 	facts.LacksCaptions = d.Scripted() && !d.script.hasCaptions
 }

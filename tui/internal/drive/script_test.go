@@ -119,8 +119,11 @@ func TestCaptionsAfterAChange(t *testing.T) {
 		enter(t, d, test.typed)
 		var held []string
 		for _, caption := range []string{"A", "T12", "B", "@3", "AT1"} {
-			held = append(held, onlyIf(lastOf(d.Scene(Room{}).Caption) == caption, caption))
-			d.Next()
+			// A stale caption takes no key press.
+			if lastOf(d.Scene(Room{}).Caption) == caption {
+				held = append(held, caption)
+				d.Next()
+			}
 		}
 		checkSame(t, test.stmt+", "+test.typed, joined(" ", held...), test.want)
 	}

@@ -129,6 +129,8 @@ func (d *Driver) runRestOfStepAsAction(stopsAt func(*activeStmt) bool) {
 // cannot run that way.
 func (d *Driver) runRestOfStep(stopsAt func(*activeStmt) bool) (lastSteppable *activeStmt) {
 	for more := true; more; {
+		// The group before may have ended with the PAUSE of a stale caption.
+		d.isAtPauseStmt = false
 		g := d.script.groupAt(d.nextStmt)
 		// A statement's group may begin with an empty SAY, which clears the caption.
 		d.runCaption(g)
@@ -162,8 +164,8 @@ func (d *Driver) continuesAfter(g stmtGroup) bool {
 		return false
 	}
 	// An error is worth a key press, as when an INVARIANT is violated from the start.
-	passesSetup := d.script.configures(g) && g.to != d.seekTarget && !d.stepHasError()
-	return (d.script.joinsNext(g) || passesSetup) && d.failed == nil && !d.interrupted.Load()
+	passesStep := d.script.runsWithNextStep(g, d.caption.isStale) && g.to != d.seekTarget && !d.stepHasError()
+	return (d.script.joinsNext(g) || passesStep) && d.failed == nil && !d.interrupted.Load()
 }
 
 // stepHasError reports whether a statement of the latest step has failed.

@@ -116,6 +116,7 @@ func (d *Driver) transcribe(r *session.Result, journalLen int) {
 	d.inheritWarnings(&kept)
 	d.markIntervention(&kept)
 	d.explainEmptyDiagram(&kept)
+	d.countMessagesOfCommit(&kept)
 	d.recentResults = appendResult(d.recentResults, &kept)
 	d.logResult(&kept, journalLen)
 	d.numStepResults++

@@ -20,6 +20,8 @@ type Facts struct {
 	// ErrorLine is the line of the unexpected error that the script passes with its next statement.
 	// It is 0 if there is none.
 	ErrorLine int
+	// HasHiddenCaption means that the last action ran a caption which the user's change has made stale.
+	HasHiddenCaption bool
 	// StopAdvice says how to go on with a script that has failed. It may be "".
 	StopAdvice string
 	// HasPromptResults means that the results are the last ones of the plain prompt, which has just
