@@ -135,7 +135,7 @@ func TestHiddenCaptionTakesNoKeyPress(t *testing.T) {
 		"SAY One\nPUT a 1\nSAY Two\nPAUSE\nPUT a 2\nSAY Three\n",
 		"# steps: paragraphs\nSAY One\n\nPUT a 1\n\nSAY Two\nGET a # hidden\n\nPUT a 2\n\nSAY Three\n",
 	} {
-		s := newHarness(t, script, 80, 24).press("#2", "enter", ":KILL n3", "enter")
+		s := newHarness(t, script, 80, 24).press("#2", "enter", ":KILL n3", "enter").shows("next  PUT a 2")
 		s.press("space").shows("step 4 of 5", "PUT a 2", notice).hides("Two", "press space")
 		s.press("space").shows("finished", notice).hides("Three")
 		s.press("u", "space").shows("┃ Two").hides(notice)

@@ -56,7 +56,7 @@ func (b *sceneBuilder) step(s *scene.Scene) scene.Step {
 	step := scene.Step{
 		Number:   script.stepsBefore(d.nextStmt),
 		Count:    len(script.starts),
-		Next:     script.upcoming(d.nextStmt),
+		Next:     script.upcoming(d.nextStmt, d.caption.hasDiverged),
 		Focus:    b.focus,
 		Subject:  b.subject.ID,
 		Owners:   map[uint64]string{},

@@ -277,11 +277,15 @@ func (s *Script) configures(g stmtGroup) bool {
 	return false
 }
 
-// runsWithNextStep reports whether g ends a step that has nothing to show, so that its key press also runs the
-// next step. Such a step only configures the cluster, or has only hidden statements and expectations. While
-// the captions are stale, SAY and PAUSE show nothing either. The step keeps its number, because --step and
-// stored links refer to those numbers.
+// runsWithNextStep reports whether g is in a step whose key press also runs the next step. The step keeps its
+// number, because --step and stored links refer to those numbers.
 func (s *Script) runsWithNextStep(g stmtGroup, isCaptionStale bool) bool {
+	return s.configures(g) || s.isInvisibleStep(g.from, isCaptionStale)
+}
+
+// isInvisibleStep reports whether the step of statement i has only hidden statements and expectations, and
+// is not the last step. While the captions are stale, SAY and PAUSE show nothing either.
+func (s *Script) isInvisibleStep(i int, isCaptionStale bool) bool {
 	isShown := func(st lang.Statement) bool {
 		switch st.Node.(type) {
 		case lang.Say, lang.Pause:
@@ -291,8 +295,8 @@ func (s *Script) runsWithNextStep(g stmtGroup, isCaptionStale bool) bool {
 		}
 		return !s.isHidden(st)
 	}
-	step := s.stmts[s.stepBegin(g.from):g.to]
-	return s.configures(g) || (g.to < len(s.stmts) && !slices.ContainsFunc(step, isShown))
+	end := s.stepEnd(i)
+	return end < len(s.stmts) && !slices.ContainsFunc(s.stmts[s.stepBegin(i):end], isShown)
 }
 
 // keyPressEnd returns the index after the statements that one key press runs, if it starts at statement i,
@@ -320,8 +324,11 @@ func isTable(st lang.Statement) bool {
 
 // upcoming returns the text of the first statement from index i to the end of its step, or "". It
 // skips SAY, PAUSE, ASK, EXPECT, hidden statements, and a setup statement that does not end the
-// step.
-func (s *Script) upcoming(i int) string {
+// step. It first skips the invisible steps, which the same key press runs.
+func (s *Script) upcoming(i int, isCaptionStale bool) string {
+	for s.isInvisibleStep(i, isCaptionStale) {
+		i = s.stepEnd(i)
+	}
 	for end := s.stepEnd(i); i < end; i++ {
 		st := s.stmts[i]
 		isLeadingSetup := s.isSetup(i) && i != end-1
