@@ -159,11 +159,21 @@ func (t *togetherTable) indexOf(combinationKey string) int {
 // caption says what the example of a combination shows.
 func (t *togetherTable) caption(combinationKey string) string {
 	const width = 400
-	facts := t.describe(t.rows[t.indexOf(combinationKey)])
+	var facts []string
+	for k, cell := range t.rows[t.indexOf(combinationKey)].cells {
+		c := t.columns[k]
+		switch {
+		case !c.varies:
+		case c.isFinal:
+			facts = append(facts, c.label()+": "+lang.Escape(cell))
+		default: // a session that is named a must not read as an article
+			facts = append(facts, c.owner+"'s "+c.subject+": "+lang.Escape(cell))
+		}
+	}
 	if len(facts) == 0 {
 		return "This run has the only combination of results that was found."
 	}
-	return "This run has " + phrase.Cut(strings.Join(facts, "; "), width) + "."
+	return "This run has these results: " + phrase.Cut(strings.Join(facts, "; "), width) + "."
 }
 
 // alignColumns returns an indented line for each row.
