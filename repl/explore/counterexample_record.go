@@ -4,13 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/engine"
 	"conclave/engine/errcode"
 	"conclave/engine/protocol/anomaly"
-	"conclave/explain/txntrace"
 	"conclave/repl/lang"
 	"conclave/repl/result"
-	"conclave/util/text/phrase"
 )
 
 // A search stops in the first state that CHECK rejects. The damage is then inevitable, but often not yet done: a
@@ -29,7 +26,7 @@ import (
 // counterexample is a script that fails on a violation.
 type counterexample struct {
 	violation string // one sentence, without its period
-	account   string // the output of WHY, or ""
+	account   string // see counterexample_account.go; may be ""
 	lines     []string
 	length    int // the number of transitions to the violation
 }
@@ -43,17 +40,15 @@ func (c counterexample) script(violation string) string {
 // script ends without a violation. The script of a sequential search may also miss it, because timers fire in
 // another order.
 func (s *search) lastingCounterexample() (c counterexample, isLasting bool) {
-	// If the violation is a bug of the engine, the engine may panic once the script leaves the path.
-	defer func() { _ = recover() }()
 	const runsOn = true
 	if !s.schedule.isSequential {
 		w := s.newCounterexampleWriter()
 		return s.record(w, w, runsOn)
 	}
-	for _, advances := range []bool{false, true} {
+	for _, timers := range []timerStyle{duringStatement, byAdvance, byStep} {
 		w := s.newCounterexampleWriter()
 		w.isAuto = true
-		c, isLasting = s.record(w, &sequentialWriter{scriptWriter: w, advances: advances}, runsOn)
+		c, isLasting = s.record(w, &sequentialWriter{scriptWriter: w, timers: timers}, runsOn)
 		if isLasting {
 			break
 		}
@@ -96,23 +91,29 @@ func (s *search) record(w *scriptWriter, path pathWriter, runsOn bool) (c counte
 	if isCheck && runsOn {
 		w.runOn(rec)
 	}
+	w.clearCrashPoints(rec)
+	rec.expectWaits()
 	endResults := rec.execute(strings.Join(ending, "\n"))
 	last := &endResults[len(endResults)-1]
-	why := "WHY"
+	var why string
 	switch {
 	case len(last.Anomalies) > 0:
 		a := anomaly.CausesFirst(last.Anomalies, func(a result.Anomaly) string { return a.Name })[0]
 		c.violation = describeAnomaly(a)
-		why += " " + subjectOf(rec.sessions.Cluster(), a.Source)
+		c.account, why = rec.explainAnomaly(a.Source)
 	case isCheck && last.Error != nil && last.Error.Code == errcode.Invariant:
 		c.violation = strings.TrimSuffix(last.Error.Message, ".")
+		c.account, why = rec.explainInvariant(run)
 	case isCheck, last.Error == nil, !hasSameResults:
 		c.lines = slices.Concat(rec.lines, ending)
 		return c, false
+	case run.unexpected != nil:
+		c.account = rec.explainExpectation(run)
 	}
-	c.account = rec.execute(why)[0].Text
-	// Before an EXPECT, a WHY could replace the result that is expected.
-	if isCheck && c.account != "" {
+	if isCheck && !runsOn {
+		c.account = strings.TrimSpace(c.account + "\nThis violation ends by itself if the run goes on without a fault.")
+	}
+	if why != "" {
 		rec.lines = append(rec.lines, why)
 	}
 	c.lines = slices.Concat(rec.lines, ending)
@@ -138,13 +139,4 @@ func describeAnomaly(a result.Anomaly) string {
 		return a.Name + ": " + anomaly.Lookup(a.Name).Definition
 	}
 	return a.Name + ": " + strings.Join(a.Words, ", ")
-}
-
-// subjectOf returns the range or the transaction whose account explains an anomaly best.
-func subjectOf(c *engine.Cluster, a engine.Anomaly) string {
-	if a.Raft != nil {
-		return a.Raft.Range
-	}
-	isHarmed := func(txn uint64) bool { return txntrace.Of(c, txn).Harm() != nil }
-	return phrase.Txn(a.Txns[max(slices.IndexFunc(a.Txns, isHarmed), 0)])
 }

@@ -97,3 +97,54 @@ func TestCounterexampleNamesNoMessage(t *testing.T) {
 		}
 	}
 }
+
+// Both participants commit alone if their timers fire together, so only P's inquiry needs a special order.
+func TestCounterexampleNamesOnlyTheMessagesAfterATimer(t *testing.T) {
+	r := mustExplore(t, twoSites+"SET without wait-before-commit\n"+plainTransfer, Options{Crashes: 1})
+	before, after, _ := strings.Cut(r.Script, "STEP P inquiry T1")
+	if strings.Contains(before, "DELIVER") || strings.Count(after, "DELIVER") != 2 {
+		t.Error(r.Text())
+	}
+}
+
+func TestAccountExplainsTheViolation(t *testing.T) {
+	const (
+		noProtocol = twoSites + "SET protocol none\n"
+		sum        = "PUT ann 10; PUT zoe 10\nINVARIANT money SUM KEYS ann zoe = 20\n"
+	)
+	for _, c := range []struct{ name, script, want, unwanted string }{
+		{"ends by itself", noProtocol + plainTransfer, "So far it has committed on P, but not on Q.", "AUTO"},
+		{"unfired crash point", noProtocol + "KILL Q AT onephase.answered\n" + plainTransfer, "ends by itself", "STEP"},
+		{"early read", "PUT x 0\na: INCR x 1\nb: INCR x 1\nGET x => 2\n",
+			"a's INCR x 1 had not started and b's INCR x 1 had not started. After the setup, the statements of main", "Cost"},
+		{"conflict", "a: BEGIN; INCR x 1; COMMIT => COMMITTED\nb: INCR x 1\n", "first committer wins", "main"},
+		{"wait", "a: BEGIN; LOCK x\nb: BEGIN; LOCK x => OK\n", "open and idle", "AUTO"},
+		{"wrong amount", sum + "a: BEGIN; INCR ann -5; INCR zoe 4; COMMIT\n", "", "committed"},
+		{"no transaction", sum + "a: INCR ann -5; INCR zoe 5\n", "a's INCR zoe 5 had not started", "committed"},
+		{"lost update", sum + "SET isolation read committed\nPLAY r1(ann) w1(ann=ann-1) r1(zoe) w1(zoe=zoe+1) c1 " +
+			"r2(ann) w2(ann=ann-2) r2(zoe) w2(zoe=zoe+2) c2\n", "lost update", "AUTO"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := mustExplore(t, c.script, Options{Expect: true})
+			account := oneLine(r.counterexample.account)
+			if r.Wrong == "" || !strings.Contains(account, c.want) || strings.Contains(account, c.unwanted) {
+				t.Error(r.Text())
+			}
+			rec, _ := newRecorder(nil)
+			rec.sessions.Tooling().FailOnWaits()
+			rec.execute(r.Script)
+			rec.sessions.End()
+			if failures := rec.sessions.Failures(); len(failures) != 1 {
+				t.Errorf("%s\nfails with %v", r.Script, failures)
+			}
+		})
+	}
+}
+
+func TestCaptionOfACombinationSaysWhoseResultEachIs(t *testing.T) {
+	r := mustExplore(t, "a: PUT ann 1; GET zoe\nb: PUT zoe 1; GET ann\n", Options{Together: true})
+	caption := r.together.caption(r.together.rows[0].example.combinationKey)
+	if !strings.Contains(caption, ": a's GET zoe: ") || !strings.Contains(caption, "; b's GET ann: ") {
+		t.Error(caption)
+	}
+}

@@ -80,10 +80,10 @@ func (s *search) listExamples() (list []example) {
 // exampleScript returns the script of an example: the short one, if that has the same results.
 func (r *Report) exampleScript(e example) (string, error) {
 	if e.short != nil {
-		for _, advances := range []bool{false, true} {
+		for _, timers := range []timerStyle{duringStatement, byAdvance} {
 			w := r.program.newExampleWriter()
 			w.isAuto = true
-			script, err := r.record(*e.short, w, &sequentialWriter{scriptWriter: w, advances: advances})
+			script, err := r.record(*e.short, w, &sequentialWriter{scriptWriter: w, timers: timers})
 			if err == nil {
 				return script, nil
 			}
@@ -138,10 +138,7 @@ func (r *Report) record(e example, w *scriptWriter, path pathWriter) (string, er
 	if w.isAuto && !results.match(run, e.isTerminal) {
 		return "", errNotReproduced
 	}
-	// A script fails if one of its crash points has not fired at its end.
-	if len(rec.sessions.Cluster().ArmedCrashPoints()) > 0 {
-		rec.add(w.eventPrefix + "KILL CLEAR")
-	}
+	w.clearCrashPoints(rec)
 	switch {
 	case e.combinationKey != "":
 		w.addFinalValues(rec, run, finalValuesOf(run.cluster))
@@ -152,6 +149,13 @@ func (r *Report) record(e example, w *scriptWriter, path pathWriter) (string, er
 	}
 	rec.add("SAY " + r.caption(run, e))
 	return rec.finish()
+}
+
+// clearCrashPoints disarms the crash points that have not fired, because a script fails if it ends with one.
+func (w *scriptWriter) clearCrashPoints(rec *recorder) {
+	if len(rec.sessions.Cluster().ArmedCrashPoints()) > 0 {
+		rec.add(w.eventPrefix + "KILL CLEAR")
+	}
 }
 
 // addSetup starts the script of a run. It returns where rec collects the results of the later statements.

@@ -54,11 +54,22 @@ func (r *Report) shortenExamples(o Options) error {
 	return nil
 }
 
-// sequentialWriter writes a sequential path without its deliveries and syncs.
+// timerStyle says how a sequential script fires the timers of its path.
+type timerStyle uint8
+
+const (
+	duringStatement timerStyle = iota // a timer must fire during the preceding statement
+	byAdvance                         // ADVANCE fires all timers
+	// byStep fires one timer, and names the events that follow it. They then precede another timer that is due.
+	byStep
+)
+
+// sequentialWriter writes a sequential path without the deliveries and syncs of its statements.
 type sequentialWriter struct {
 	*scriptWriter
-	// advances means that a timer becomes an ADVANCE. Otherwise it must fire during the preceding statement.
-	advances bool
+	timers timerStyle
+	// isStepping is true from a timer that is fired byStep until the next statement.
+	isStepping bool
 	// points has the crash points that the last statement has reached so far.
 	points []point
 }
@@ -68,6 +79,9 @@ func (w *sequentialWriter) addTransition(run *runner, tr transition) {
 	advance := w.eventPrefix + "ADVANCE 1m"
 	switch tr.kind {
 	case engine.TransitionDeliver, engine.TransitionStep:
+		if w.isStepping {
+			w.addStatement(w.statementFor(run, tr))
+		}
 	case engine.TransitionDrop:
 		// This drops the first message between the two nodes, which may be an earlier one than tr's.
 		for _, m := range run.cluster.Messages() {
@@ -76,10 +90,15 @@ func (w *sequentialWriter) addTransition(run *runner, tr transition) {
 			}
 		}
 	case engine.TransitionTimer:
-		if w.advances && w.lines[len(w.lines)-1] != advance {
+		w.isStepping = w.timers == byStep
+		hasAdvanced := len(w.lines) > 0 && w.lines[len(w.lines)-1] == advance
+		if w.isStepping {
+			w.addStatement(w.statementFor(run, tr))
+		} else if w.timers == byAdvance && !hasAdvanced {
 			w.addStatement(advance)
 		}
 	default:
+		w.isStepping = false
 		w.addStatement(w.statementFor(run, tr))
 	}
 	if tr.crashAt == 0 {
@@ -106,4 +125,9 @@ func (w *sequentialWriter) addStatement(line string) {
 }
 
 // addImmediate records the crash points of the last transition of run.
-func (w *sequentialWriter) addImmediate(run *runner) { w.points = append(w.points, run.points...) }
+func (w *sequentialWriter) addImmediate(run *runner) {
+	if w.isStepping {
+		w.scriptWriter.addImmediate(run)
+	}
+	w.points = append(w.points, run.points...)
+}

@@ -139,15 +139,20 @@ func (rec *recorder) addWhy(subject string) {
 	}
 }
 
-// finish returns the script, or an error if it does not pass. A script fails if it ends during a wait that it
-// does not expect, so finish adds those expectations, and then runs the whole script again.
+// expectWaits adds an expectation for each statement that is still waiting. A script fails if it ends during a
+// wait that it does not expect.
+func (rec *recorder) expectWaits() {
+	for _, w := range slices.Backward(rec.waits) {
+		rec.lines = slices.Insert(rec.lines, w.line+1, w.session+": EXPECT WAITING")
+	}
+}
+
+// finish returns the script, or an error if it does not pass when it runs again.
 func (rec *recorder) finish() (string, error) {
 	if rec.err != nil {
 		return "", rec.err
 	}
-	for _, w := range slices.Backward(rec.waits) {
-		rec.lines = slices.Insert(rec.lines, w.line+1, w.session+": EXPECT WAITING")
-	}
+	rec.expectWaits()
 	script := strings.Join(rec.lines, "\n") + "\n"
 	trial, err := newRecorder(rec.exercises)
 	if err != nil {
