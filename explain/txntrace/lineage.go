@@ -266,7 +266,7 @@ func (t *Txn) repairs(events []*Event) (repairs []*Event) {
 }
 
 // clientEvents returns what explains the results of the client's statements: a wait, a version that a
-// read did not see, a ROLLBACK TO, an unknown outcome, and the effects of clocks.
+// read did not see, a ROLLBACK TO, an unknown outcome, the report of a lost commit, and the effects of clocks.
 func (t *Txn) clientEvents() []*Event {
 	events := []*Event{t.Coordinator.Wait, t.unseenVersion()}
 	if result := t.ReadResult(); result != nil {
@@ -285,7 +285,8 @@ func (t *Txn) clientEvents() []*Event {
 	}
 	if answer := t.LastResult(); answer != nil && answer.Node != "" {
 		isError := answer.ReplyType() == view.ReplyUnknown || (answer.ReplyType() == view.ReplyError && !t.AreErrorsHandled)
-		if isError {
+		isLostCommit := t.HasReportedCommit() && t.SplitKind() == LostCommit
+		if isError || isLostCommit {
 			events = append(events, answer)
 		}
 	}

@@ -101,6 +101,7 @@ func (c *clause) showing(messages []*txntrace.Message) *clause {
 // clauses returns the clauses of a lineage, in order.
 func (w *writer) clauses() (list []*clause) {
 	settledAt := w.SettledAt()
+	end := w.LastRecord(view.RecordEnd)
 	byEvent := map[*txntrace.Event]*clause{}
 	for _, e := range w.lineage {
 		c := w.clauseOf(e)
@@ -117,7 +118,10 @@ func (w *writer) clauses() (list []*clause) {
 		isRepeat := e.Type == txntrace.EventDuplicate || (e.Type == txntrace.EventSend && e.Msg.IsRepeatedDecision())
 		isNeverEpilogue := isFaultOrElection || isRepeat || e.EventKind() == engine.TraceReply
 		isOfLastPhase := e.Msg.Is(view.MsgAck) || e.RecordType() == view.RecordEnd
-		if isOfLastPhase && c.importance == epilogue && w.FollowsRecovery(e) {
+		leadsToEnd := isOfLastPhase && end != nil && e.Seq <= end.Seq
+		if leadsToEnd && w.harm != nil && slices.ContainsFunc(w.Messages, w.isAbortAfterEnd) {
+			c.importance = milestone // the clause of that answer refers to END
+		} else if isOfLastPhase && c.importance == epilogue && w.FollowsRecovery(e) {
 			c.importance = detail
 		} else if e.Seq > settledAt && !isNeverEpilogue && w.harm == nil {
 			c.importance = epilogue
@@ -321,6 +325,8 @@ func (w *writer) answerClause(e *txntrace.Event) *clause {
 		return sentence("the statement failed")
 	case e.ReplyType() == view.ReplyError:
 		return sentence("a statement failed, because %s", w.reasonOfFailure(e)).as(essential)
+	case e.ReplyType() == view.ReplyCommitted && w.SplitKind() == txntrace.LostCommit:
+		return says(node, `told the client "committed"`).as(essential)
 	case e.ReplyType() == view.ReplyRolledBack || e.ReplyType() == view.ReplyCommitted:
 		return nil
 	case w.isInSummary[e]:

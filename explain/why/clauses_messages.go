@@ -295,6 +295,12 @@ func (w *writer) blockedClause(e *txntrace.Event) *clause {
 	return c
 }
 
+// isAbortAfterEnd reports whether a message is the answer abort of a coordinator that has forgotten its commit.
+func (w *writer) isAbortAfterEnd(m *txntrace.Message) bool {
+	isAbort := m.IsFromCoordinator() && isAnswer(m) && m.Status() == view.StatusAborted
+	return isAbort && w.LastRecord(view.RecordCommit) != nil
+}
+
 // answerToInquiryClause returns the clause of a coordinator that answers without a record. Any other
 // answer is implied by the clause of the participant that acts on it.
 func (w *writer) answerToInquiryClause(m *txntrace.Message) *clause {
@@ -302,7 +308,7 @@ func (w *writer) answerToInquiryClause(m *txntrace.Message) *clause {
 	switch {
 	case !m.IsFromCoordinator(), !isAnswer(m):
 		return nil
-	case m.Status() == view.StatusAborted && w.LastRecord(view.RecordCommit) != nil:
+	case w.isAbortAfterEnd(m):
 		return says(m.From, "had forgotten %s after its END record, so it answered abort", w.txnName()).as(essential)
 	case m.Status() == view.StatusAborted && (abort == nil || abort.Seq > m.Sent.Seq):
 		return says(m.From, "had no COMMIT record of %s, so it answered abort", w.txnName()).as(essential)

@@ -92,6 +92,7 @@ var messageForms = []form{
 	{"had all votes", sentToItself("DECIDE")},
 	{"received $word from a client", func(c *claim) events { return c.did(engine.TraceSubmit, c.types()...) }},
 	{"told the client that the outcome is unknown", did(engine.TraceReply, view.ReplyUnknown)},
+	{`told the client "committed"`, did(engine.TraceReply, view.ReplyCommitted)},
 	{"aborted $self", func(c *claim) events {
 		return c.did(engine.TraceReply, view.ReplyAborted).provided(c.commitPoint() == noEvent)
 	}},
