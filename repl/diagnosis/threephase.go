@@ -71,7 +71,11 @@ func describeSplit(status *engine.StatusView) string {
 	case !wasPrepared(status):
 		return "it ran without a commit protocol: only the part on " + phrase.And(committed) + " committed"
 	}
-	return fmt.Sprintf("the result is a partial commit: %s committed, %s aborted",
+	kind := txntrace.PartialCommit
+	if committed == nil {
+		kind = txntrace.LostCommit
+	}
+	return fmt.Sprintf("the result is a %s: %s committed, %s aborted", kind,
 		phrase.And(nodesWith(view.RecordCommit, view.RecordCommitted)),
 		phrase.And(nodesWith(view.RecordAborted)))
 }

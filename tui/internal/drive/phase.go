@@ -294,7 +294,7 @@ func (s *subject) coordinatorState(summary *nodeSummary, role *engine.TxnRoleVie
 		return scene.StateAborted
 	case s.IsCoordinatorUninformed():
 		return scene.StateUnknown
-	case isSplit && !s.HasAskedForVotes():
+	case isSplit && !s.HasAskedForVotes() && s.SplitKind() != txntrace.LostCommit:
 		// The subject has run without a commit protocol.
 		return scene.StatePartial
 	case (isSplit || isHarmed) && hasOwnAbort, isSplit && s.HasLostDecision():
