@@ -51,8 +51,8 @@ func handleWhy(s *Sessions, call *callState, st lang.Why) *Error {
 		if named, isRange := findRange(s.cluster, name); isRange {
 			return explainRange(s, r, named.Range)
 		}
-		return errs.New(errcode.NoSuchSession, "there is no session %s, and no transaction is known to have used "+
-			"a node or written a key of that name.", phrase.Cut(lang.Quote(name), 60)).
+		return errs.New(errcode.NoSuchSession, "WHY finds no session, node, range, prepared transaction or written key named %s.",
+			phrase.Cut(lang.Quote(name), 60)).
 			Advise("Sessions: %s.", s.clients.describe())
 	}
 	call.Note(txnname.Namer(s.txnName).Full(txn) + " " + relation)

@@ -24,15 +24,32 @@ func TxnAt(c *engine.Cluster, name string) (txn uint64, relation string) {
 	if txn, relation = txnOfKey(c, name); txn != 0 {
 		return txn, relation
 	}
-	for _, p := range c.Prepared() {
-		if p.Name == name {
-			return p.Txn, "is prepared as " + lang.Quote(name)
-		}
+	if txn = txnPreparedAs(c, name); txn != 0 {
+		return txn, "is prepared as " + lang.Quote(name)
 	}
 	if text, isTimestamp := strings.CutPrefix(name, "@"); isTimestamp {
 		return txnOfTimestamp(c, text), "has the commit timestamp " + name
 	}
 	return 0, ""
+}
+
+// txnPreparedAs returns the transaction that is prepared under a name, or 0.
+func txnPreparedAs(c *engine.Cluster, name string) uint64 {
+	for _, p := range c.Prepared() {
+		if p.Name == name {
+			return p.Txn
+		}
+	}
+	// That list lacks the transactions of a coordinator that is down.
+	for _, v := range c.Trace(0) {
+		if v.Statement() != "PREPARE" {
+			continue
+		}
+		if p, isPrepared := c.PreparedByID(v.Txn); isPrepared && p.Name == name {
+			return p.Txn
+		}
+	}
+	return 0
 }
 
 // txnOfTimestamp returns the latest transaction in the trace with a printed commit timestamp, or 0.
