@@ -73,7 +73,8 @@ func (t *Txn) causesOfOther(e *Event) []*Event {
 		}
 	case engine.TraceTimeout:
 		if request := t.UnansweredRequest(e); request != nil {
-			return append(t.whyUnanswered(request, e.Seq), request.First().Sent)
+			causes := addFailure(t.whyUnanswered(request, e.Seq), t.whyNoSuccessor(request.To.Range, e.Seq, e.linkFaults)...)
+			return append(causes, request.First().Sent)
 		}
 		if statement := t.LastOfKind(e.Seq, engine.TraceSubmit); statement != nil { // its request was never sent
 			return t.whyUnrouted(statement.Seq, e.Seq)

@@ -150,9 +150,9 @@ func (t *Txn) milestones() (events []*Event) {
 			events = append(events, m.Sent)
 		}
 	}
-	// The coordinator goes on without a reply to PRECOMMIT, and may crash before that timeout has an effect.
+	// The coordinator stops waiting for a vote or for a reply to PRECOMMIT, and may crash before that timeout has an effect.
 	if timeout := t.LastOfKind(Now, engine.TraceTimeout); timeout != nil && timeout.Node == t.Coordinator.Node {
-		if request := t.UnansweredRequest(timeout); request.Is(view.MsgPrecommit) && request.IsFromCoordinator() {
+		if request := t.UnansweredRequest(timeout); request.Is(view.MsgPrepare, view.MsgPrecommit) && request.IsFromCoordinator() {
 			events = append(events, timeout)
 		}
 	}

@@ -6,7 +6,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/protocol"
-	"conclave/engine/safety"
 	"conclave/engine/view"
 )
 
@@ -359,7 +358,7 @@ func (t *Txn) coordinatorCrashBefore(until uint64) *Fault {
 }
 
 // whyPrecommitUnseen returns, for a backup coordinator's abort, the faults that hid the PRECOMMITTED
-// participants from it.
+// participants from it, and those that kept a PRECOMMIT from a running participant.
 func (t *Txn) whyPrecommitUnseen(abort *Record) (faults []*Event) {
 	if abort.IsCommit() {
 		return nil
@@ -372,6 +371,16 @@ func (t *Txn) whyPrecommitUnseen(abort *Record) (faults []*Event) {
 		case failure.Fault.Kind == FaultCrash || failure.Fault.Kind == FaultPartition:
 			faults = addFailure(faults, failure.Fault.Event)
 		default:
+			faults = addFailure(faults, failure)
+		}
+	}
+	for _, m := range t.Messages {
+		isSent := m.Is(view.MsgPrecommit) && m.IsFromCoordinator() && m.Sent.Seq < abort.Seq
+		if !isSent || t.IsPrecommitted(m.To.Range, abort.Seq) {
+			continue
+		}
+		hasCrashed := t.HasCrashedBetween(m.To.Node, t.Coordinator.FirstRequest.Seq, abort.Seq)
+		if failure := m.failureBefore(abort.Seq); failure != nil && !hasCrashed {
 			faults = addFailure(faults, failure)
 		}
 	}
@@ -470,8 +479,7 @@ func (t *Txn) hasKeptPeerUnprepared(e *Event) bool {
 // doubt, or would decide alone.
 func (t *Txn) canEndDoubtWithoutCoordinator() bool {
 	canAnswer := func(p *Participant) bool { return !p.IsInDoubt() && !t.IsDown(p.Node) }
-	decidesAlone := t.Omits(safety.WaitBeforeAbort) || t.Omits(safety.WaitBeforeCommit)
-	return decidesAlone || (t.asksPeers() && slices.ContainsFunc(t.Voters(), canAnswer))
+	return t.LoneOutcome() != Unknown || (t.asksPeers() && slices.ContainsFunc(t.Voters(), canAnswer))
 }
 
 // isOfFutileInquiry reports whether an event is the loss or delay of a message that could have told

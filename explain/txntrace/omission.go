@@ -26,6 +26,19 @@ func (e *Event) IsLoneDecision() bool {
 	return e.IsOmission() && (e.Settings.Without == safety.WaitBeforeAbort || e.Settings.Without == safety.WaitBeforeCommit)
 }
 
+// LoneOutcome returns the outcome that a participant in doubt applies by itself once it is blocked: Aborted or
+// Committed. It returns Unknown if every participant waits for the decision, or none is in doubt.
+func (t *Txn) LoneOutcome() State {
+	switch {
+	case len(t.Ending.Uninformed) == 0:
+	case t.Omits(safety.WaitBeforeAbort):
+		return Aborted
+	case t.Omits(safety.WaitBeforeCommit):
+		return Committed
+	}
+	return Unknown
+}
+
 // readOmission reads an omission of the transaction.
 func (t *Txn) readOmission(e *Event) {
 	t.Omissions = append(t.Omissions, e)
@@ -125,7 +138,7 @@ func (t *Txn) hasMissedCommit(p *Participant, end *Ending) bool {
 
 // cannotPrepare reports whether a participant has no PREPARED record, and no request for which it could log one.
 func (t *Txn) cannotPrepare(p *Participant) bool {
-	isPrepared := p.Prepared != nil && !p.Prepared.IsLost
+	isPrepared := p.Prepared != nil && !p.Prepared.IsLost && !t.IsMissingOnDisk(p.Prepared)
 	return !isPrepared && !t.MayHandleRequest(p)
 }
 

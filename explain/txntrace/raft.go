@@ -143,23 +143,54 @@ func (t *Txn) IsLeaderless(request *Message, until uint64) bool {
 	})
 }
 
-// ElectionDelays returns the DELAYs between the running replicas of the undecided voters that have a quorum, and have
-// yet to replace a crashed leader.
+// ElectionDelays returns the DELAYs that keep the ranges in doubt from replacing a crashed leader, and those that did
+// so until the latest timeout.
 func (t *Txn) ElectionDelays() (delays []*Event) {
 	for _, p := range t.Ending.Uninformed {
-		if !t.IsDown(p.Node) || t.quorumFaults(p.Range, "", Now) != nil {
-			continue
+		if t.IsDown(p.Node) {
+			delays = append(delays, t.whyNoSuccessor(p.Range, Now, t.linkFaults)...)
 		}
-		running := filter(t.replicas[p.Range], func(node string) bool { return !t.IsDown(node) })
-		for _, from := range running {
-			for _, to := range running {
-				if f := t.linkFaults[linkFault{FaultDelay, from, to}]; f != nil {
-					delays = append(delays, f.Event)
-				}
+	}
+	if timeout := t.LastOfKind(Now, engine.TraceTimeout); timeout != nil {
+		delays = append(delays, t.CausesOf(timeout)...)
+	}
+	return filter(delays, func(e *Event) bool { return e.Type == EventFault && e.IsDelay() })
+}
+
+// whyNoSuccessor returns what has prolonged the election of a range whose leader has crashed or stepped down, up to a
+// sequence number: the DELAYs between its running replicas, and the first message that each DROP between them has lost.
+// links has the faults that were then in effect. It returns nil if the range has no quorum, or has elected a successor.
+func (t *Txn) whyNoSuccessor(rng string, until uint64, links map[linkFault]*Fault) (causes []*Event) {
+	crashes := filter(t.Faults, func(f *Fault) bool { return f.Kind == FaultCrash && f.isActiveAt(until) })
+	var since uint64 // the end of the leader's term
+	if crash := findLast(crashes, func(f *Fault) bool { return slices.Contains(t.node(f.Event.Node).ranges, rng) }); crash != nil {
+		since = crash.Event.Seq
+	} else if p := t.ByRange[rng]; p != nil && p.stepDown.isBetween(0, until) {
+		since = p.stepDown.Seq
+	} else {
+		return nil
+	}
+	isSuccessor := func(e *Event) bool { return e.Payload.Group == rng && e.isBetween(since, until) }
+	if slices.ContainsFunc(t.newLeaders, isSuccessor) || t.quorumFaults(rng, "", until) != nil {
+		return nil
+	}
+	running := filter(t.replicas[rng], func(node string) bool {
+		return !slices.ContainsFunc(crashes, func(f *Fault) bool { return f.Event.Node == node })
+	})
+	for _, from := range running {
+		for _, to := range running {
+			if f := links[linkFault{FaultDelay, from, to}]; f != nil {
+				causes = append(causes, f.Event)
 			}
 		}
 	}
-	return delays
+	for _, m := range t.Messages {
+		isOfElection := m.IsRaft && m.To.Range == rng && slices.Contains(running, m.To.Node)
+		if isOfElection && m.Failure.isBetween(since, until) && m.Failure.Fault.Kind == FaultDrop {
+			causes = addFailure(causes, m.Failure)
+		}
+	}
+	return causes
 }
 
 // quorumFaults returns the faults that keep a node from a quorum of a replicated range just before a sequence

@@ -3,6 +3,7 @@ package txntrace
 import (
 	"slices"
 
+	"conclave/engine/crashpoint"
 	"conclave/engine/protocol"
 	"conclave/engine/view"
 )
@@ -70,6 +71,8 @@ func (t *Txn) noteSituation(f *Fault) {
 func (t *Txn) coordinatorSituation() Situation {
 	c := &t.Coordinator
 	decision := t.loggedDecision()
+	point := t.node(c.Node).lastPoint
+	isAboutToAbort := point != nil && crashpoint.Lookup(point.Event) == crashpoint.AbortSend
 	switch {
 	case c.FirstRequest == nil && t.isCommitRequested():
 		return Situation{Stage: BeforeRequest}
@@ -79,7 +82,7 @@ func (t *Txn) coordinatorSituation() Situation {
 		return Situation{}
 	case decision != nil && decision.Node == c.Node:
 		return situationOfRecord(decision)
-	case c.Abort != nil:
+	case c.Abort != nil, isAboutToAbort:
 		return Situation{Stage: BeforeSending, Word: view.MsgAbort}
 	case t.Protocol == protocol.None && t.unasked() != nil:
 		return Situation{Stage: BeforeAsking, Peers: t.unasked()}

@@ -2,6 +2,7 @@ package txntrace
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"sort"
 
@@ -91,6 +92,8 @@ type Event struct {
 	// QuorumFaults are, for EventNoQuorum, the faults that left the range without a quorum. If the event has a
 	// Node, the range has a quorum, and that node cannot reach it.
 	QuorumFaults []*Fault
+	// linkFaults has, for a timeout, the DROPs and DELAYs that were in effect.
+	linkFaults map[linkFault]*Fault
 
 	causes    []*Event // see CausesOf
 	hasCauses bool
@@ -382,7 +385,10 @@ func (t *Txn) readPoint(e *Event) {
 func (t *Txn) readNodeEvent(e *Event) {
 	n := t.node(e.Node)
 	switch e.EventKind() {
-	case engine.TraceTimeout, engine.TraceDeadlock, engine.TraceDied, engine.TraceLockExpired:
+	case engine.TraceTimeout:
+		n.lastInput = e
+		e.linkFaults = maps.Clone(t.linkFaults)
+	case engine.TraceDeadlock, engine.TraceDied, engine.TraceLockExpired:
 		n.lastInput = e
 	case engine.TraceWounded:
 		n.lastInput = e

@@ -213,7 +213,8 @@ func (w *writer) describeLog(restart *txntrace.Restart) string {
 	return "with no decision in its log"
 }
 
-// shortenPartitions replaces "the partition n1 n2 | n3" by "that partition" after its first mention.
+// shortenPartitions replaces "the partition n1 n2 | n3" by "that partition" after its first mention in the steps.
+// That first mention leaves out the sides if the summary has them.
 func (w *writer) shortenPartitions(clauses []*clause) {
 	named := map[*txntrace.Fault]bool{}
 	for _, c := range clauses {
@@ -224,8 +225,10 @@ func (w *writer) shortenPartitions(clauses []*clause) {
 		if e.Type != txntrace.EventFailure || e.Fault.Kind != txntrace.FaultPartition {
 			continue
 		}
-		if named[e.Fault] || (w.isInSummary[e] && w.isOnlyPartition(e.Fault)) {
+		if named[e.Fault] {
 			c.args = []any{"that partition"}
+		} else if w.isInSummary[e] && w.isOnlyPartition(e.Fault) {
+			c.args = []any{"the partition"}
 		}
 		named[e.Fault] = true
 	}

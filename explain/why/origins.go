@@ -162,6 +162,8 @@ func (w *writer) faultAsOrigin(e *txntrace.Event) *clause {
 		return w.crashClause(e.Fault)
 	case e.Fault.Kind == txntrace.FaultPartition && (e.Type == txntrace.EventFault || w.failureClause(e) == nil):
 		return sentence("the network was partitioned into %s", sidesOf(e.Fault.Event))
+	case slices.Contains(w.ElectionDelays(), e):
+		return w.faultClause(e.Fault)
 	case e.Type == txntrace.EventFault:
 		return nil
 	}

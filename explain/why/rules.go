@@ -93,6 +93,14 @@ var (
 		lesson:  "in-doubt",
 		premise: premise{protocols: coordinatorDecides},
 	}
+	ruleLoneAbort = &rule{
+		text:   "Without the rule wait-before-abort, a site that has voted yes aborts alone once it is blocked (unilateral decision).",
+		lesson: lessonOfMissingRules,
+	}
+	ruleLoneCommit = &rule{
+		text:   "Without the rule wait-before-commit, a site that has voted yes commits alone once it is blocked (unilateral decision).",
+		lesson: lessonOfMissingRules,
+	}
 	rulePresumedAbort = &rule{
 		text:    "A transaction without a COMMIT record at its coordinator counts as aborted (presumed abort).",
 		lesson:  "crash-table",

@@ -29,7 +29,18 @@ func (w *writer) rule() *rule {
 	if c.refutes(candidate) && w.Coordinator.FirstRequest == nil { // no commit protocol has run
 		return nil
 	}
-	return c.selectRule(candidate, w.ruleOfProtocol())
+	return c.selectRule(candidate, w.ruleOfLoneDecision(), w.ruleOfProtocol())
+}
+
+// ruleOfLoneDecision returns the rule by which a participant in doubt will stop waiting, or nil if it waits.
+func (w *writer) ruleOfLoneDecision() *rule {
+	switch w.LoneOutcome() {
+	case txntrace.Aborted:
+		return ruleLoneAbort
+	case txntrace.Committed:
+		return ruleLoneCommit
+	}
+	return nil
 }
 
 // candidateRule returns the rule of the ending, or nil. A protocol's general rule gives way to one for the fault.

@@ -233,10 +233,24 @@ func (w *writer) join(clauses []*clause) (steps []Step) {
 	return steps
 }
 
+// timeOf returns the time that a step gives for an event. A forced record is logged once it is durable, which can be
+// long after its append.
+func timeOf(e *txntrace.Event) int64 {
+	r := e.Record
+	if e.Type != txntrace.EventRecord || !r.Forced || r.DurableAt == nil {
+		return e.Time
+	}
+	// Otherwise only a restart or a new leader has found the record, and the step says "appended".
+	if r.DurableAt.Node == r.Node && !r.WasUnsynced {
+		return r.DurableAt.Time
+	}
+	return e.Time
+}
+
 // endTime returns the time of the last event that the clause words.
 func (c *clause) endTime() (end int64) {
 	for _, e := range c.sources {
-		end = max(end, e.Time)
+		end = max(end, timeOf(e))
 	}
 	return end
 }
@@ -250,7 +264,7 @@ func (c *clause) isLaterThan(previous *clause) bool {
 // cluster's time, as TRACE prints it, and never the length of an interval.
 func (c *clause) describeTime() string {
 	end := time.Duration(c.endTime()).String()
-	if c.isInterval || slices.ContainsFunc(c.sources, func(e *txntrace.Event) bool { return e.Time < c.endTime() }) {
+	if c.isInterval || slices.ContainsFunc(c.sources, func(e *txntrace.Event) bool { return timeOf(e) < c.endTime() }) {
 		return "By " + end
 	}
 	return "At " + end
@@ -264,7 +278,7 @@ func (w *writer) continues(previous, c *clause) bool {
 	hasOpening := c.opening != "" || c.isLaterThan(previous)
 	isInPrevious := func(mark string) bool { return strings.Contains(previous.template, mark) }
 	hasSubclause := slices.ContainsFunc(subclauseMarks, isInPrevious)
-	isPastItsTime := previous.isTimed && c.source().Time > previous.endTime()
+	isPastItsTime := previous.isTimed && timeOf(c.source()) > previous.endTime()
 	endsSentence := hasSubclause || previous.note != "" || isPastItsTime
 	return !hasOpening && !endsSentence
 }

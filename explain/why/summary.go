@@ -180,6 +180,10 @@ func (w *writer) abortCandidates() (candidates [][]*txntrace.Event) {
 		candidates = append(candidates, w.FailedRequests(txntrace.Now))
 	case c.Crash != nil && c.AbortReason == "":
 		candidates = append(candidates, w.FailedRequests(c.Crash.Event.Seq))
+		// The crash alone leaves a lock of Percolator in doubt, so a fault that has prevented that lock is a cause too.
+		if abort == c.Crash.Event && w.Protocol.Describe().ResolvesLazily {
+			candidates = append(candidates, append([]*txntrace.Event{abort}, w.FailedRequests(txntrace.Now)...))
+		}
 	}
 	// A participant that learns of a no vote from a peer aborts for that vote, whichever fault has made it ask.
 	for _, p := range w.Voters() {

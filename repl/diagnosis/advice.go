@@ -60,7 +60,19 @@ func (e *explanation) adviseByPlan(t *txntrace.Txn, a advice, plan repair.Plan) 
 	if !e.Cluster.Auto() && a.requests != nil {
 		statements = append(statements, "RUN")
 	}
-	e.addf("%s %s.", strings.Join(statements, "; "), a.result)
+	e.addf("%s %s%s.", strings.Join(statements, "; "), a.result, provisoOf(t))
+}
+
+// provisoOf returns the clause that ends a promise if a missing rule lets a participant stop waiting, or else "".
+// Even a repair can make it do so: HEAL starts a round of inquiries, which fails if the coordinator is still down.
+func provisoOf(t *txntrace.Txn) string {
+	switch t.LoneOutcome() {
+	case txntrace.Aborted:
+		return ", unless a blocked site aborts alone first"
+	case txntrace.Committed:
+		return ", unless a blocked site commits alone first"
+	}
+	return ""
 }
 
 // advance returns a statement that lets at least a duration pass.

@@ -54,15 +54,31 @@ func (k *checker) checkAdvice(script []string, question string) {
 		if problem := r.checkClaimOnLog(piece[2]); problem != "" {
 			report(problem)
 		}
+		numLoneDecisions := r.countLoneDecisions()
 		for statement := range strings.SplitSeq(piece[1], "; ") {
 			if result := r.exec("follower: " + statement); result.Error != nil {
 				report(statement + " fails: " + result.Error.Message)
 			}
 		}
-		if problem := r.checkPromise(promise); problem != "" {
+		result, _, hasProviso := strings.Cut(promise, ", unless a blocked site ")
+		hasDecidedAlone := r.countLoneDecisions() > numLoneDecisions
+		if hasDecidedAlone && !hasProviso {
+			report("a site has decided alone")
+		}
+		if problem := r.checkPromise(result); problem != "" && !hasDecidedAlone {
 			report(problem)
 		}
 	}
+}
+
+// countLoneDecisions returns how often a blocked participant has decided alone.
+func (r *run) countLoneDecisions() (n int) {
+	for _, v := range r.s.Cluster().Trace(0) {
+		if (&txntrace.Event{TraceView: &v}).IsLoneDecision() {
+			n++
+		}
+	}
+	return n
 }
 
 func (k *checker) replay(script []string) *run {

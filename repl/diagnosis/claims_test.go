@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/engine/safety"
 	"conclave/engine/view"
 	"conclave/explain/txntrace"
 	"conclave/explain/why"
@@ -78,12 +79,12 @@ func TestCauseMatters(t *testing.T) {
 var withoutPattern = regexp.MustCompile(`SET without [a-z-]+`)
 
 func TestPromiseComesTrue(t *testing.T) {
-	forEachCommit(t, func(k *checker, c commit) { k.checkAdvice(c.script(), "WHY T1") })
+	forEachCommitAndLateFault(t, func(k *checker, c commit) { k.checkAdvice(c.script(), "WHY T1") })
 }
 
 func TestAccountOfCommitAgreesWithTheTrace(t *testing.T) {
 	var referee whytest.Checker
-	forEachCommit(t, func(k *checker, c commit) {
+	forEachCommitAndLateFault(t, func(k *checker, c commit) {
 		if err := referee.Check(txntrace.Of(k.replay(c.script()).s.Cluster(), 1)); err != nil {
 			k.t.Errorf("%v\nafter: %s", err, strings.Join(c.script(), "; "))
 		}
@@ -92,7 +93,7 @@ func TestAccountOfCommitAgreesWithTheTrace(t *testing.T) {
 
 // finalWrites ends every fault, and returns the keys for which a reader then gets the value of T1.
 func (r *run) finalWrites(keys []string) (written []string) {
-	r.exec("KILL CLEAR; RECOVER ALL; HEAL; ADVANCE 4s")
+	r.exec("KILL CLEAR; DISK n2 OK; RECOVER ALL; HEAL; ADVANCE 4s")
 	for _, key := range keys { // only a request resolves a lock of Percolator
 		r.exec("reader" + key + ": GET " + key)
 	}
@@ -130,6 +131,7 @@ func TestDamageIsReal(t *testing.T) {
 			"Nothing repairs that":    isPartial || belies || model.IsDecidedCommit() != (len(written) > 0),
 			"partial commit":          isPartial,
 			"lost commit":             len(written) == 0 || isOpen,
+			"committed, but n2 does":  slices.Contains(written, "A") || !model.Omits(safety.AllVotes),
 			"has no decision to tell": model.Anchor == nil || len(written) < len(c.keys),
 		} {
 			if strings.Contains(text, words) && !isTrue {

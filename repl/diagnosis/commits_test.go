@@ -30,13 +30,23 @@ type commit struct {
 	// faults precede COMMIT, and sequel follows it.
 	faults []string
 	sequel string
+	// lateFault is a fault of the network that can take the place of the sequel.
+	lateFault string
 }
 
 const twoSites = "CLUSTER SITES A=1 | B=1"
 
 // transfer returns a commit of A on n2 and B on n3, which n1 coordinates.
 func transfer(settings, sequel string, faults ...string) commit {
-	return commit{twoSites + "; " + settings + "; T1: BEGIN; PUT A 2; PUT B 2", []string{"A", "B"}, faults, sequel}
+	setup := twoSites + "; " + settings + "; T1: BEGIN; PUT A 2; PUT B 2"
+	return commit{setup: setup, keys: []string{"A", "B"}, faults: faults, sequel: sequel}
+}
+
+// replicatedTransfer is like transfer, with a replica of each range on n2, n3 and n4.
+func replicatedTransfer(settings string, faults ...string) commit {
+	c := transfer(settings, "", faults...)
+	c.setup = strings.Replace(c.setup, twoSites, twoSites+" REPLICAS 3", 1)
+	return c
 }
 
 func (c commit) script() []string {
@@ -58,11 +68,21 @@ var reportedCommits = []commit{
 	transfer("SET without wait-before-abort", "", "DROP n2 n1 2"),
 	transfer("SET protocol basic; SET without wait-before-commit", "ADVANCE 1s; RECOVER n1", "KILL n1 AT votes.in"),
 	transfer("SET without forced-decision", "RECOVER n1", "KILL n1 AT client.told"),
-	{
-		setup:  twoSites + " REPLICAS 3; T1: BEGIN; PUT A 2; PUT B 2",
-		keys:   []string{"A", "B"},
-		faults: []string{"DROP n2 n3 999", "KILL n4 AT entry.received"},
-	},
+	transfer("SET without wait-before-abort", "DROP n1 n3", "KILL n1 AT decision.logged"),
+	transfer("SET without wait-before-abort", "PARTITION n1", "KILL n1 AT decision.logged"),
+	transfer("SET without wait-before-commit", "DROP n2 n3", "KILL n1 AT votes.in"),
+	transfer("SET sync 100ms", "", "DELAY n1 n3 10ms"),
+	transfer("SET protocol three-phase", "", "DELAY n1 n2 300ms", "KILL n1 AT precommit.sent"),
+	transfer("SET without all-votes", "", "DISK n2 FAIL"),
+	transfer("SET protocol two-phase", "", "DROP n1 n2", "KILL n1 AT abort.send"),
+	replicatedTransfer("SET protocol two-phase", "DROP n2 n3 999", "KILL n4 AT entry.received"),
+	replicatedTransfer("SET protocol two-phase", "DELAY n2 n4 300ms", "KILL n3 AT prepare.logged"),
+	replicatedTransfer("SET protocol two-phase", "DELAY n2 n4 300ms", "KILL n3 AT prepare.received"),
+	replicatedTransfer("SET protocol two-phase", "DELAY n4 n3 300ms", "KILL n2 AT entry.received"),
+	replicatedTransfer("SET protocol two-phase", "DROP n2 n4 999", "KILL n3 AT prepare.received"),
+	replicatedTransfer("SET protocol percolator", "KILL n1 AT prepare.sent", "KILL n2 AT prepare.appended"),
+	replicatedTransfer("SET protocol two-phase", "KILL n1 AT prepare.sent", "KILL n2 AT prepare.received"),
+	replicatedTransfer("SET protocol percolator", "KILL n1 AT prepare.sent", "PARTITION n2"),
 }
 
 // forEachCommit runs a test on the reported commits, and on generated ones.
@@ -74,6 +94,17 @@ func forEachCommit(t *testing.T, test func(k *checker, c commit)) {
 	for seed := range max(*commitCount, testsize.Scale(60, 500, 5000)) {
 		test(k, generateCommit(k, rand.New(rand.NewPCG(uint64(seed), *pairSeed))))
 	}
+}
+
+// forEachCommitAndLateFault is like forEachCommit, and also runs the test with each fault that follows a commit.
+func forEachCommitAndLateFault(t *testing.T, test func(k *checker, c commit)) {
+	forEachCommit(t, func(k *checker, c commit) {
+		test(k, c)
+		if c.lateFault != "" {
+			c.sequel = c.lateFault
+			test(k, c)
+		}
+	})
 }
 
 func pick[T any](random *rand.Rand, values ...T) T { return values[random.IntN(len(values))] }
@@ -96,10 +127,6 @@ func generateCommit(k *checker, random *rand.Rand) commit {
 		link := node + " " + nodes[order[1]]
 		crash := pick(random, crashes...)
 		delay := pick(random, "30ms", "300ms", "700ms", "2s")
-		// The trace of a transaction lacks the messages of an election, so its account cannot name a fault of their link.
-		if cluster.Replicas() > 1 {
-			link = pick(random, "n1 n2", "n1 n3", "n2 n1", "n3 n1")
-		}
 		choice := pick(random,
 			[2]string{strings.Fields(crash)[1], crash},
 			[2]string{strings.Fields(crash)[1], crash},
@@ -116,6 +143,9 @@ func generateCommit(k *checker, random *rand.Rand) commit {
 	late := pick(random, nodes...)
 	c.sequel = pick(random, "", "ADVANCE 3s", "ADVANCE 3s", "RECOVER ALL", "ADVANCE 3s; RECOVER ALL",
 		"KILL "+late, "KILL "+late+"; RECOVER "+late)
+	order := random.Perm(len(nodes))
+	link := nodes[order[0]] + " " + nodes[order[1]]
+	c.lateFault = pick(random, "DROP "+link, "DROP "+link+" 999", "DELAY "+link+" 2s", "PARTITION "+late)
 	return c
 }
 
@@ -131,8 +161,7 @@ func generateSetup(random *rand.Rand) commit {
 	}
 	settings := fmt.Sprintf("SET protocol %s; SET without %s", id, pick(random, rules...))
 	if hasReplicas {
-		const format = "CLUSTER SITES A=1 | B=1 REPLICAS 3; %s; T1: BEGIN; PUT A 2; PUT B 2"
-		return commit{setup: fmt.Sprintf(format, settings), keys: []string{"A", "B"}}
+		return replicatedTransfer(settings)
 	}
 	if id.Describe().CoordinatorDecides {
 		settings += pick(random, "", "; SET votes all") + pick(random, "", "; SET ask-peers off")
@@ -161,7 +190,7 @@ func (c commit) namedFaults(text string) []string {
 	return slices.DeleteFunc(slices.Clone(c.faults), func(fault string) bool {
 		words := strings.Fields(fault)
 		switch words[0] {
-		case "KILL":
+		case "KILL", "DISK":
 			return !slices.Contains(nodesMatching(crashedPattern, text), words[1])
 		case "DROP":
 			return !lostPattern.MatchString(text)

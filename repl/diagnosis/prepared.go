@@ -19,11 +19,12 @@ func (e *explanation) explainPreparedByName(txn uint64) bool {
 	if now := e.Cluster.Now(); d != nil && d.Since >= 0 && now-d.Since >= int64(time.Second) {
 		ago = ", " + time.Duration(now-d.Since).Round(time.Second).String() + " ago"
 	}
-	if e.account == nil { // it says the same
-		e.addf("%s was prepared as %s%s, and is still undecided. No timeout or restart ends it.",
-			e.txnWithOwner(txn), name, ago)
+	isOfOtherAccount := e.account != nil && e.account.Txn != txn
+	if e.account == nil || isOfOtherAccount { // its own account says the same
+		e.addf("%s was prepared as %s%s, and is still undecided. No timeout or restart ends it%s.",
+			e.txnWithOwner(txn), name, ago, provisoOf(e.modelOf(txn)))
 	}
-	if locks, waiting := e.describeLocks(txn); locks != "" && e.client == "" {
+	if locks, waiting := e.describeLocks(txn); locks != "" && e.client == "" && !isOfOtherAccount {
 		e.addf("It holds %s, and %s.", locks, waiting)
 	}
 	plan := e.plan(repair.Need{Coordinator: p.Coordinator})

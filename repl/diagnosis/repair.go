@@ -84,7 +84,7 @@ func (e *explanation) suggestRepair(t *txntrace.Txn) bool {
 		e.addf("%s lets a retry write to the disk of %s.", plan.Line(), phrase.And(disks))
 		return true
 	}
-	e.adviseByPlan(t, advice{ranges: need.Ranges, result: e.describeRetry(need)}, plan)
+	e.adviseByPlan(t, advice{ranges: need.Ranges, result: e.describeRetry(t, need)}, plan)
 	return true
 }
 
@@ -169,10 +169,16 @@ func lastRequest(t *txntrace.Txn) *txntrace.Message {
 }
 
 // describeRetry returns the result of the repairs for a retry.
-func (e *explanation) describeRetry(need repair.Need) string {
+func (e *explanation) describeRetry(t *txntrace.Txn, need repair.Need) string {
+	var unanswered []*txntrace.Message
+	if need.HasTimedOut {
+		unanswered = t.Unanswered(lastError(t).Seq)
+	}
 	silent := e.silentNodes(repair.Need{Coordinator: need.Coordinator, Nodes: need.Nodes})
 	for _, name := range need.Ranges {
-		part := repair.Need{Coordinator: need.Coordinator, Ranges: []string{name}, HasTimedOut: need.HasTimedOut}
+		// A faulty link to any replica is a suspect only if the range has failed to reply.
+		hasTimedOut := slices.ContainsFunc(unanswered, func(m *txntrace.Message) bool { return m.To.Range == name })
+		part := repair.Need{Coordinator: need.Coordinator, Ranges: []string{name}, HasTimedOut: hasTimedOut}
 		nodes := e.silentNodes(part)
 		if nodes != nil && e.Cluster.Replicas() > 1 {
 			return "lets a retry reach a quorum of " + name

@@ -167,7 +167,7 @@ func (e *explanation) warnOfConflict(wait *engine.WaitView) {
 	}
 }
 
-// explainHolderOpen explains a holder that finishes when its client ends it.
+// explainHolderOpen explains a holder that finishes when a client, or its own commit, ends it.
 func (e *explanation) explainHolderOpen(wait *engine.WaitView) {
 	txn := wait.Holders[0].Txn
 	name, c := e.name(txn), e.ownerState(txn)
@@ -190,9 +190,19 @@ func (e *explanation) explainHolderOpen(wait *engine.WaitView) {
 	case c.Name != "" && advisory.IsKey(wait.Key):
 		e.addf("That is an advisory lock: %s keeps it until it calls pg_advisory_unlock, or disconnects.",
 			phrase.Session(c.Name))
+	case e.explainPreparedByName(txn):
 	default:
-		e.addf("%s is about to end.", name)
+		e.explainHolderWithoutClient(txn)
 	}
+}
+
+// explainHolderWithoutClient explains a holder that no client has to end. It ends by itself, unless a fault holds it up.
+func (e *explanation) explainHolderWithoutClient(txn uint64) {
+	if a := e.accountOf(txn); a.Faults != nil {
+		e.addf("%s WHY %s gives the steps.", a.Summary, e.namer().Argument(txn))
+		return
+	}
+	e.addf("%s is about to end.", e.name(txn))
 }
 
 // explainPaused explains a statement that waits only for STEP or RUN.

@@ -283,6 +283,11 @@ func (r *review) checkSteps() {
 			isOmitted := strings.Contains(a.Text(), omission)
 			r.require(a.StepOf(win.Seq) != 0 || isOmitted, "no step has the election that %s won", v.Node)
 		}
+		if before, _, refersBack := strings.Cut(step.Text, "that partition"); refersBack {
+			hasPartition := func(s why.Step) bool { return strings.Contains(s.Text, "partition") }
+			isNamed := strings.Contains(before, "partition") || slices.ContainsFunc(a.Steps[:i], hasPartition)
+			r.require(isNamed, "step %d refers to a partition that no step has named", i+1)
+		}
 		ofStep := r.read(r.checkSchedule(step.Text), scope)
 		r.checkOrderInStep(ofStep)
 		findings = append(findings, ofStep...)
@@ -373,10 +378,17 @@ func mustPrecede(some, others events) bool {
 const timePattern = "(At|(?P<by>By)) $time"
 
 // checkTime checks that TRACE has the clause after "At 1s" at that time, or the clause after "By 1s" earlier too.
+// A forced record counts as logged once it is durable.
 func (r *review) checkTime(opening clause, next finding) {
 	stated, _ := time.ParseDuration(opening.args["time"])
-	isAtTime := next.evidence.where(func(v *event) bool { return v.Time == int64(stated) }).exist()
-	beginsEarlier := next.evidence.first().Time < int64(stated)
+	var isAtTime, beginsEarlier bool
+	for _, v := range next.evidence {
+		if durable := r.forcedAt(v); durable != noEvent && !strings.HasPrefix(next.text, "appended") {
+			v = durable
+		}
+		isAtTime = isAtTime || v.Time == int64(stated)
+		beginsEarlier = beginsEarlier || v.Time < int64(stated)
+	}
 	for _, blocked := range next.evidence.of(engine.TraceBlocked) { // its round began with an inquiry
 		inquiries := r.own.sends("INQUIRE", "ASK", "POLL").on(blocked.Node).before(blocked)
 		began := inquiries.sends("INQUIRE").last()
@@ -412,6 +424,8 @@ func (r *review) checkOmissions() {
 		r.records.appends("COMMIT"),
 		undecided.of(engine.TraceSubmit, "ROLLBACK").provided(r.records.appends(view.RecordPreparedTxn).exist()),
 		undecided.of(engine.TraceDeadlock),
+		events{undecided.after(r.requests.sends("PREPARE").first()).of(engine.TraceTimeout).last()}.
+			provided(r.requests.sends("PREPARE").exist() && !r.own.sends("DECIDE", "PRECOMMIT").exist()).after(noEvent),
 		events{r.own.of(engine.TraceWait).last()}.before(decision).after(noEvent),
 	)
 	for _, prepared := range r.records.appends("PREPARED").where(not(isEntry)).where(r.isDurable) {

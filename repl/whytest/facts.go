@@ -57,6 +57,20 @@ func (f *facts) syncOf(record *event) *event {
 	return syncs.where(func(v *event) bool { return v.LSN >= record.LSN }).first()
 }
 
+// forcedAt returns the event at which the node of a forced record has found it durable, without a crash in between.
+func (f *facts) forcedAt(record *event) *event {
+	if record.EventKind() != engine.TraceAppend || !record.Forced {
+		return noEvent
+	}
+	if !isEntry(record) {
+		return f.syncOf(record)
+	}
+	later := f.own.on(record.Node).after(record).before(f.shared.crashes(record.Node).after(record).first())
+	return later.named(view.PointEntryCommitted).where(func(v *event) bool {
+		return v.Payload.Group == record.Range && v.Payload.Index == record.Payload.Index
+	}).first()
+}
+
 // lossOf returns the START record that took the place of a record in its log.
 func (f *facts) lossOf(record *event) *event {
 	starts := f.shared.appends("START").on(record.Node).after(record)

@@ -27,7 +27,7 @@ var faultForms = []form{
 	{failedMessages + "lost", func(c *claim) events {
 		return c.messagesIn(c.scope, engine.TraceLost).where(not(c.crossesPartition))
 	}},
-	{failedMessages + "lost in (that partition|the partition $sides)", func(c *claim) events {
+	{failedMessages + "lost in (that partition|the partition( $sides)?)", func(c *claim) events {
 		return c.messagesIn(c.scope, engine.TraceLost).where(c.crossesPartition).where(func(v *event) bool {
 			return !c.has("sides") || c.args["sides"] == c.sidesAt(v)
 		})
@@ -44,8 +44,11 @@ var faultForms = []form{
 		})
 	}},
 	{"the link from $node to $whom was delayed by $time", func(c *claim) events {
-		link := c.linkFaultAt("delay", &event{Seq: c.all.last().Seq + 1, Node: c.args["node"], Peer: c.whom.node}).Payload.Link
-		return fact(link.Delay.String() == c.args["time"])
+		isInEffect := func(at *event) bool {
+			link := c.linkFaultAt("delay", &event{Seq: at.Seq + 1, Node: c.args["node"], Peer: c.whom.node}).Payload.Link
+			return link.Delay.String() == c.args["time"]
+		}
+		return fact(isInEffect(c.all.last()) || isInEffect(c.own.of(engine.TraceTimeout).last()))
 	}},
 	{`got (an? |the )?$word( "(?P<status>[a-z]+)")? twice`, func(c *claim) events {
 		return c.scope.arrivals(c.types()...).on(c.who.node).where(func(v *event) bool {

@@ -129,7 +129,7 @@ var messageForms = []form{
 	{"answered that {it|they} had committed", answered("committed", "ENDED")},
 
 	{"asked $whom for the outcome", func(c *claim) events { return c.sent("INQUIRE").where(not(c.isUnreachable)) }},
-	{"sent $whom an inquiry, which was lost(?P<cut> in (that partition|the partition $sides))?", func(c *claim) events {
+	{"sent $whom an inquiry, which was lost(?P<cut> in (that partition|the partition( $sides)?))?", func(c *claim) events {
 		return c.sent("INQUIRE", "ASK").where(func(v *event) bool {
 			fault := c.faultOf(v)
 			hasFault := c.has("cut") == (fault.Event == "partition") && (!c.has("sides") || c.args["sides"] == sidesOf(fault))

@@ -82,6 +82,7 @@ func (r *review) ruleConditions() map[string]bool {
 		"that it needs is down":     isAborted && hasVoting && has(engine.TraceRefused),
 		"(commit point)":            state == txntrace.Committed && hasVoting && r.account.Faults != nil,
 		"(the blocking problem)":    isTwoPhase && r.isUninformed(actor{}),
+		"(unilateral decision)":     r.isUninformed(actor{}) && strings.Contains(r.account.Rule, r.cluster.Tooling().Without().String()),
 		"(presumed abort)":          isAborted && r.protocol == protocol.TwoPhase && restarts.on(r.coordinator).exist(),
 		"(coordinator recovery)":    r.hasCoordinatorCrashed() && r.records.in("").exist(),
 		"(participant recovery)":    restarts.where(func(v *event) bool { return r.logAt(v).appends("PREPARED").exist() }).exist(),
