@@ -27,6 +27,17 @@ func newImportQuery(catalog *catalog.Catalog, c *client, st lang.Import, got *jo
 	return q
 }
 
+// tellSkippedRows lists the rows that an IMPORT INTO has left out, if it may have committed despite its error.
+func tellSkippedRows(r *Result, ticket Ticket, err *Error) {
+	ch, isChain := ticket.(*chain)
+	if !isChain || err.Code != errcode.OutcomeUnknown {
+		return
+	}
+	if q, isQuery := ch.program.(*query); isQuery && q.File != nil && q.File.Left != nil {
+		r.Told = append(r.Told, describeSkipped(q.File.Left))
+	}
+}
+
 // tableName returns name in lower case, unless a table has exactly that name.
 func tableName(catalog *catalog.Catalog, c *client, name string) string {
 	if catalog.Look(&c.conn.Txn, name) != nil {

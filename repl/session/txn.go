@@ -323,6 +323,7 @@ func (s *Sessions) takeResult(c *client, r *Result, ticket Ticket) (done bool, e
 		s.admin.ExplainAbort(r, outcome.Commit.Participants, c.LastNode)
 	}
 	trackAbort(s, c, ticket, auto, err)
+	tellSkippedRows(r, ticket, err)
 	if s.adviseOfCommittedParts(r, err) {
 		return true, err
 	}

@@ -4,7 +4,8 @@ import "slices"
 
 // withoutFootnotes splits off the footnotes below a table of several columns. They are among the
 // final lines that have only their first cell: all below an empty row, and those at the end that have
-// no separator. So "Up," is a row whose second cell is empty.
+// no separator. So "Up," is a row whose second cell is empty. If there are more than a few such lines, and
+// they outnumber the rows, they are rows too.
 func (f *File) withoutFootnotes(body []Line) (rows, footnotes []Line) {
 	first := len(body)
 	for first > 0 && len(body[first-1].Cells) == 1 {
@@ -19,6 +20,10 @@ func (f *File) withoutFootnotes(body []Line) (rows, footnotes []Line) {
 	}
 	for end > first && !body[end-1].HasSeparator {
 		end--
+	}
+	const maxFootnotesOfFewRows = 10
+	if len(body)-end > max(end, maxFootnotesOfFewRows) {
+		return body, nil
 	}
 	return body[:end], body[end:]
 }

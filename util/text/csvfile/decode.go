@@ -27,7 +27,7 @@ func (f *File) decode(o Options) (text string, err *Error) {
 		var unknown error
 		if f.encoding, unknown = charset.Get(name); unknown != nil {
 			return "", &Error{0, "unknown encoding " + kvtext.Quote(name) + ".",
-				"Examples are utf-8, windows-1250, shift_jis and gbk."}
+				"Examples are utf-8, windows-1252, shift_jis and gbk."}
 		}
 	}
 	decoded := textfile.DecodeAs(f.src, f.encoding)
