@@ -48,15 +48,18 @@ const programFile = "conclave.bin"
 var pageFiles = []string{
 	"index.html", "style.css", "boot.js", "page.js", "dom.js", "link.js", "menu.js", "notices.js",
 	"storage.js", "earlier.js", "panel.js", "exercise.js", "terminal.js", "downloads.js",
-	"program.js", "loader.js", "worker.js", "files.js", "welcome.js", "icon.svg", demoFile,
+	"program.js", "fetch.js", "loader.js", "worker.js", "files.js", "welcome.js", "icon.svg", demoFile,
 }
 
 // demoFile is a script that any link can name.
 const demoFile = "coordinator-crash.kv"
 
-// npmFiles lists what the site takes from each package in ../page/package.json.
+// xtermFile is the module xterm.js, compressed like the program.
+const xtermFile = "xterm.bin"
+
+// npmFiles lists the other files that the site takes from each package in ../page/package.json.
 var npmFiles = map[string][]string{
-	"@xterm/xterm":           {"lib/xterm.mjs", "css/xterm.css"},
+	"@xterm/xterm":           {"css/xterm.css"},
 	"@xterm/addon-fit":       {"lib/addon-fit.mjs"},
 	"@xterm/addon-unicode11": {"lib/addon-unicode11.mjs"},
 }
@@ -166,7 +169,13 @@ func (s site) addPage(page, temp string) error {
 			}
 		}
 	}
-	return nil
+	s[xtermFile], err = compress(temp, filepath.Join(temp, "node_modules", "@xterm", "xterm", "lib", "xterm.mjs"))
+	return err
+}
+
+// compress returns a file in the gzip format. addPage must have installed the npm packages in temp.
+func compress(temp, file string) ([]byte, error) {
+	return exec.Command("node", filepath.Join(temp, "compress.js"), file).Output()
 }
 
 // addIndex adds site.json, which describes the program and lists the lessons and exercises.

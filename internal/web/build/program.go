@@ -54,7 +54,7 @@ func (s site) addProgram(root, temp string) error {
 	if _, err := run(compile); err != nil {
 		return err
 	}
-	packed, packErr := exec.Command("node", filepath.Join(temp, "compress.js"), wasm).Output()
+	packed, packErr := compress(temp, wasm)
 	libraries, noticeErr := notices.OfProgram(mainPackage, target)
 	goroot, envErr := run(exec.Command("go", "env", "GOROOT"))
 	if err := errors.Join(packErr, noticeErr, envErr); err != nil {

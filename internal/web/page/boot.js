@@ -36,7 +36,7 @@
       fail(`${target.getAttribute("src")}, or a script that it imports, is missing or is not served as ` +
         "text/javascript. Reload the page, and tell the owner of the site if that does not help.");
     } else if (target === window) {
-      fail(`This browser may be too old: ${message}`);
+      fail(`A file of the site may be missing, or this browser may be too old: ${message}`);
     }
   }, true);
 

@@ -3,8 +3,12 @@
 import { FitAddon } from "./addon-fit.js";
 import { Unicode11Addon } from "./addon-unicode11.js";
 import { button, onPress, part } from "./dom.js";
+import { getCompressed } from "./fetch.js";
 import { storage } from "./storage.js";
-import { Terminal } from "./xterm.js";
+
+const xtermSource = await getCompressed("xterm.bin", "text/javascript");
+/** @type {typeof import("@xterm/xterm")} */
+const { Terminal } = await import(URL.createObjectURL(await xtermSource.blob()));
 
 /**
  * Replaces the three of the 256 colours that util/draw/palette uses. The list starts at 16.

@@ -179,7 +179,7 @@ test("the released link to the coordinator's crash plays", async () => {
 });
 
 test("while the program loads, the page has a still, a preview, and the way to the manual", async () => {
-  host.alter = (name) => name.endsWith(".bin") && new Promise(() => {});
+  host.alter = (name) => name.startsWith("conclave.") && new Promise(() => {});
   const { page } = await visit();
   const fetched = async (/** @type {string | null | undefined} */ url) => {
     const response = await page.request.get(new URL(url ?? "", base).href);

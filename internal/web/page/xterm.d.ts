@@ -1,1 +1,0 @@
-export * from "@xterm/xterm"; // the builder copies the package to xterm.js
