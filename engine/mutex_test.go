@@ -239,11 +239,16 @@ func TestBeginIsNotStarvedOnOneCore(t *testing.T) {
 	}
 }
 
-// takesMutex calls a method with zero values while c is locked, and reports whether it waits.
+// takesMutex calls a method with zero values, or a new transaction, while c is locked, and reports whether it waits.
 func takesMutex(c *Cluster, method reflect.Value) bool {
 	var args []reflect.Value
 	for in := range method.Type().Ins() {
-		args = append(args, reflect.Zero(in))
+		arg := reflect.Zero(in)
+		if in == reflect.TypeFor[*Txn]() {
+			txn, _ := c.Begin(TxnOptions{})
+			arg = reflect.ValueOf(txn)
+		}
+		args = append(args, arg)
 	}
 	call := method.Call
 	if method.Type().IsVariadic() {
