@@ -119,8 +119,9 @@ func foldName(name string) string {
 	return strings.ToLower(strings.Join(strings.Fields(strings.ReplaceAll(name, "_", "")), ""))
 }
 
+// format2Footnote matches a line that begins with a mark such as † or ¹, a label or ©, or has a colon or four words.
 var format2Footnote = lazy.Regexp(
-	`(?i)^([*†‡¹²³#]|[(\[]?[0-9a-z][)\]] |(foot)?notes?\b|sources?\b|©)|:( |$)|( \S+){3}`)
+	`(?i)^([*†‡\xB9\xB2\xB3#]|[(\[]?[0-9a-z][)\]] |(foot)?notes?\b|sources?\b|\xA9)|:( |$)|( \S+){3}`)
 
 // withoutFootnotes removes the footnotes, which are among the final lines that have only their first cell.
 func (f *tableFile) withoutFootnotes(body []importer.Line) []importer.Line {
