@@ -31,11 +31,12 @@ func (p *painter) eventTopics(events []event) []topic {
 }
 
 // promoteSteps raises the most important event of each step of the account. Unless the steps are
-// listed, the cards suffice for a record, a timestamp, a message to itself, and a node that is
-// blocked by a crash.
+// listed, the cards suffice for a record, a timestamp, a message to itself, a node that is
+// blocked by a crash, and an ACK that hides no damage.
 func (p *painter) promoteSteps(events []event, topics []topic) {
 	original := slices.Clone(topics)
 	hasCrash := slices.ContainsFunc(events, func(e event) bool { return e.Kind == sequence.Crash })
+	isHarmed := p.account() != nil && p.account().IsHarmed
 	for _, step := range sequence.StepsIn(events).Numbers() {
 		best := -1
 		for i := range events {
@@ -44,8 +45,9 @@ func (p *painter) promoteSteps(events []event, topics []topic) {
 			}
 		}
 		e := &events[best]
-		isOnCard := e.IsRecord() || e.From == e.To || e.Effect == sequence.Routine ||
-			(e.Kind == sequence.Blocked && hasCrash)
+		isRoutine := e.Effect == sequence.Routine || (e.Type == view.MsgAck && !isHarmed)
+		isLocal := e.IsRecord() || e.From == e.To
+		isOnCard := isLocal || isRoutine || (e.Kind == sequence.Blocked && hasCrash)
 		if p.listsAccount() {
 			topics[best] = min(topics[best], topicListedStep)
 		} else if !isOnCard {
