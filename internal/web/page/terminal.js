@@ -6,9 +6,17 @@ import { button, onPress, part } from "./dom.js";
 import { getCompressed } from "./fetch.js";
 import { storage } from "./storage.js";
 
-const xtermSource = await getCompressed("xterm.bin", "text/javascript");
-/** @type {typeof import("@xterm/xterm")} */
-const { Terminal } = await import(URL.createObjectURL(await xtermSource.blob()));
+/** @returns {Promise<typeof import("@xterm/xterm")>} */
+async function importXterm() {
+  const source = await getCompressed("xterm.bin", "text/javascript");
+  return import(URL.createObjectURL(await source.blob()));
+}
+
+// After a failure, boot.js shows the error, and the page does not start.
+const { Terminal } = await importXterm().catch((/** @type {Error} */ { message }) => {
+  dispatchEvent(new ErrorEvent("error", { message }));
+  return /** @type {Promise<never>} */ (new Promise(() => {}));
+});
 
 /**
  * Replaces the three of the 256 colours that util/draw/palette uses. The list starts at 16.
