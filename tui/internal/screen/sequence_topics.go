@@ -32,10 +32,11 @@ func (p *painter) eventTopics(events []event) []topic {
 
 // promoteSteps raises the most important event of each step of the account. Unless the steps are
 // listed, the cards suffice for a record, a timestamp, a message to itself, a node that is
-// blocked by a crash, and an ACK that hides no damage.
+// blocked by a crash, and a harmless ACK after a restart.
 func (p *painter) promoteSteps(events []event, topics []topic) {
 	original := slices.Clone(topics)
 	hasCrash := slices.ContainsFunc(events, func(e event) bool { return e.Kind == sequence.Crash })
+	isRestart := func(e event) bool { return e.Kind == sequence.Restart }
 	isHarmed := p.account() != nil && p.account().IsHarmed
 	for _, step := range sequence.StepsIn(events).Numbers() {
 		best := -1
@@ -45,7 +46,8 @@ func (p *painter) promoteSteps(events []event, topics []topic) {
 			}
 		}
 		e := &events[best]
-		isRoutine := e.Effect == sequence.Routine || (e.Type == view.MsgAck && !isHarmed)
+		isAckAfterRestart := e.Type == view.MsgAck && slices.ContainsFunc(events[:best], isRestart)
+		isRoutine := e.Effect == sequence.Routine || (isAckAfterRestart && !isHarmed)
 		isLocal := e.IsRecord() || e.From == e.To
 		isOnCard := isLocal || isRoutine || (e.Kind == sequence.Blocked && hasCrash)
 		if p.listsAccount() {
