@@ -121,7 +121,7 @@ func foldName(name string) string {
 
 // format2Footnote matches a line that begins with a mark such as † or ¹, a label or ©, or has a colon or four words.
 var format2Footnote = lazy.Regexp(
-	`(?i)^([*†‡\xB9\xB2\xB3#]|[(\[]?[0-9a-z][)\]] |(foot)?notes?\b|sources?\b|\xA9)|:( |$)|( \S+){3}`)
+	`(?i)^([*\x{2020}\x{2021}\xB9\xB2\xB3#]|[(\[]?[0-9a-z][)\]] |(foot)?notes?\b|sources?\b|\xA9)|:( |$)|( \S+){3}`)
 
 // withoutFootnotes removes the footnotes, which are among the final lines that have only their first cell.
 func (f *tableFile) withoutFootnotes(body []importer.Line) []importer.Line {
