@@ -51,7 +51,7 @@ func handleWhy(s *Sessions, call *callState, st lang.Why) *Error {
 		if named, isRange := findRange(s.cluster, name); isRange {
 			return explainRange(s, r, named.Range)
 		}
-		return errs.New(errcode.NoSuchSession, "WHY finds no session, node, range, prepared transaction or written key named %s.",
+		return errs.New(errcode.NoSuchSession, "no session, node, range, prepared transaction or written key is known by the name %s.",
 			phrase.Cut(lang.Quote(name), 60)).
 			Advise("Sessions: %s.", s.clients.describe())
 	}
