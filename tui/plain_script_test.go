@@ -126,6 +126,7 @@ func TestOpenQuestionHidesWhatFollows(t *testing.T) {
 	s.shows("ASK …").hides("KILL n1")
 	s.m.ui.Focus = defaultFocus
 	s.press("a", "enter").shows("✓ right", "next  KILL n1")
+	newHarness(t, "ASK \"What does it return?\" ANSWER 1\nINCR n1\n", 80, 24).press("space").shows("next  INCR n1")
 }
 
 func TestHiddenCaptionTakesNoKeyPress(t *testing.T) {

@@ -45,6 +45,14 @@ type question struct {
 	index int // among the script's statements
 }
 
+// isAnsweredBy reports whether a statement has the words of a right answer, as KILL n1 has n1.
+func (q *question) isAnsweredBy(statement string) bool {
+	asWords := func(text string) string { return " " + strings.ToLower(text) + " " }
+	return slices.ContainsFunc(q.Answers, func(answer string) bool {
+		return strings.Contains(asWords(statement), asWords(answer))
+	})
+}
+
 // updateQuestion reads the question from the driver after a job, and marks a lesson that has ended
 // as finished.
 func (m *model) updateQuestion() {
@@ -118,7 +126,7 @@ func (s *questionState) skipFinalQuestion() bool {
 }
 
 // showQuestion adds the choices or the verdict to the caption of sc, and the score to a script that
-// has ended. It hides what could give the answer away: some alarms, and the statements that follow.
+// has ended. It hides what could give the answer away: some alarms, and the later lines of the script.
 func (m *model) showQuestion(sc *scene.Scene) {
 	s := &m.questions
 	if s.current != nil {
@@ -127,7 +135,10 @@ func (m *model) showQuestion(sc *scene.Scene) {
 	if s.unanswered() != nil {
 		sc.Alarms = sc.QuestionAlarms
 		sc.Step.Facts.IsSuccessAnnounced = false
-		sc.Step.Next = ""
+		// The next statement is often the one whose result the class is to predict.
+		if s.current.isAnsweredBy(sc.Step.Next) {
+			sc.Step.Next = ""
+		}
 		sc.Script.Lines = sc.Script.Lines[:sc.Script.Next]
 	}
 	m.ui.State.HasQuestion = s.current != nil
