@@ -96,6 +96,16 @@ func (in *inspection) checkFocus() {
 	if txn := cmp.Or(in.chosen, onlyIf(staysInFocus, in.s.Step.Subject)); txn != 0 {
 		want.Txns = []uint64{txn}
 	}
+	// A split transaction stays in focus before a reader, which shows its damage.
+	isSplit := in.why(in.s.Step.Focus.Txn()).account.State == txntrace.Split
+	isReader := want.Txns != nil && len(txntrace.Writers(in.why(want.Txn()).Participants)) == 0
+	if isSplit && isReader && in.chosen == 0 {
+		unfinished := slices.DeleteFunc(want.Txns, func(txn uint64) bool {
+			isOpen := slices.ContainsFunc(in.c.TxnViews(), func(v engine.TxnView) bool { return v.Txn == txn })
+			return !isOpen || txn == in.s.Step.Focus.Txn()
+		})
+		want.Txns = append([]uint64{in.s.Step.Focus.Txn()}, unfinished...)
+	}
 	in.equal("the focus", in.s.Step.Focus, want)
 }
 

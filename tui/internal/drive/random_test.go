@@ -195,7 +195,8 @@ var fieldsOfOtherTests = strings.Fields(`
 	Scene.Traffic Scene.Script Scene.Waits Scene.OffScript Scene.Offered Scene.Names
 	Step.Number Step.Count Step.Next Step.IsRunning Step.Marks
 	WaitGraph.IsPrecedence Facts.IsCaptionOfAccount Facts.HasPromptResults
-	Facts.ErrorLine Facts.StopAdvice Facts.LacksCaptions Facts.Hint Facts.AdvisedCluster`)
+	Facts.ErrorLine Facts.StopAdvice Facts.LacksCaptions Facts.Hint Facts.AdvisedCluster
+	Scene.QuestionAlarms Facts.HasHiddenCaption`)
 
 // fieldSet says for each field of the dashboard's types whether it has had another value than zero.
 type fieldSet map[reflect.Type][]bool

@@ -171,7 +171,8 @@ func (b *sceneBuilder) keepSplitTxnInFocus() {
 		return
 	}
 	writer := latestWriter(b.traceFrom(d.firstUnhiddenSeq))
-	if writer == b.focus.Txn() || b.model(writer).SplitKind() == txntrace.NotSplit {
+	isWriterInFocus := len(txntrace.Writers(b.model(b.focus.Txn()).Participants)) > 0
+	if writer == b.focus.Txn() || isWriterInFocus || b.model(writer).SplitKind() == txntrace.NotSplit {
 		return
 	}
 	unfinished := slices.DeleteFunc(b.focus.Txns, func(txn uint64) bool {
