@@ -40,6 +40,8 @@ func (p *painter) drawHeader() {
 	maxNameWidth := a.W / 4
 	if step.MissingRule != "" { // it must fit, because it changes the meaning of everything below
 		missingRule = "without " + step.MissingRule
+		// The rule takes so much room that the text beside it may use the width that the time leaves.
+		left = a.In(canvas.Rect{W: timeX - gap, H: 1})
 		protocol := summaries[len(summaries)-1]
 		room := left.W - edgeWidth - len(missingRule) - 3*gap
 		// The progress and the protocol are shortened before the name is cut below this width.
@@ -48,6 +50,9 @@ func (p *painter) drawHeader() {
 			progress = fmt.Sprintf("%d/%d", step.Number, step.Count)
 			protocol, _, _ = strings.Cut(protocol, ",") // without the replicas and the clocks
 			summaries = append(summaries, protocol)
+		}
+		if nameWidth+len(progress)+len(protocol) > room {
+			name = strings.TrimSuffix(name, ".kv")
 		}
 		maxNameWidth = min(maxNameWidth, max(room-len(progress)-len(protocol), nameWidth))
 	}
