@@ -102,7 +102,7 @@ func (r *runner) restoreTerminal() {
 		(*restore)()
 	}
 	if r.tty != nil {
-		r.tty.Close()
+		r.tty.CloseForExit()
 		r.screen.line("")
 	}
 }

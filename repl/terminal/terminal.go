@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/charmbracelet/x/term"
@@ -22,6 +23,10 @@ type Terminal struct {
 	out    *os.File
 	redraw atomic.Pointer[func(resized bool)] // redraws whatever is waiting for input
 	editor editor
+
+	// exitMu guards isExiting, which means that the mode may not change any more.
+	exitMu    sync.Mutex
+	isExiting bool
 }
 
 // Completer returns the completions for the text before the cursor. typed is the partial word being
@@ -51,6 +56,25 @@ func Open(in, out *os.File, lookup func(string) (string, bool)) (*Terminal, erro
 func (t *Terminal) Close() {
 	t.keys.awaitReplies()
 	t.set(modeOriginal)
+}
+
+// CloseForExit is Close for a signal handler. The goroutine of the prompt runs on until the process
+// exits, so it must not take the terminal again.
+func (t *Terminal) CloseForExit() {
+	t.keys.awaitReplies()
+	t.exitMu.Lock()
+	defer t.exitMu.Unlock()
+	t.isExiting = true
+	t.modes.set(modeOriginal)
+}
+
+// set changes the terminal's mode, unless the process is exiting.
+func (t *Terminal) set(m mode) {
+	t.exitMu.Lock()
+	defer t.exitMu.Unlock()
+	if !t.isExiting {
+		t.modes.set(m)
+	}
 }
 
 // Suspend implements Ctrl-Z where the system has job control. It returns once the shell has resumed
