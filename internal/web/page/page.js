@@ -444,6 +444,8 @@ const actions = {
 for (const [id, action] of Object.entries(actions)) onPress(button(id), action);
 connectPanel(act);
 connectMenu(() => running, offerUnlinkedWork);
+// These buttons are in view while xterm.js loads, when a press would be lost.
+for (const each of document.querySelectorAll("nav button, #tools button")) each.removeAttribute("disabled");
 addEventListener("dragover", (event) => event.preventDefault());
 addEventListener("drop", (event) => {
   event.preventDefault();

@@ -477,6 +477,18 @@ test("a site that is deployed again loads no file of the old build", async () =>
   assert.deepEqual(loaded.filter((url) => !url.endsWith("/") && url !== prompt && !url.includes(build)), []);
 });
 
+test("no button takes a press before it can act on it", async () => {
+  const { page } = await newProfile();
+  const download = Promise.withResolvers();
+  host.alter = (name) => name.startsWith("xterm.") && name.endsWith(".bin") && download.promise;
+  await page.goto(prompt);
+  assert.deepEqual(await page.getByRole("button", { disabled: false }).allTextContents(), []);
+  download.resolve(null);
+  await page.click("#contents");
+  await page.getByRole("dialog").waitFor();
+  assert.equal(await page.locator("button:disabled").count(), 0);
+});
+
 test("the page says why it does not load", async () => {
   const { page, shows } = await newProfile();
   const load = (/** @type {string} */ url) => page.goto("about:blank").then(() => page.goto(url, { waitUntil: "domcontentloaded" }));
