@@ -102,7 +102,8 @@ type loggedEntry struct {
 func readAll(trace []engine.TraceView, g *view.Raft) []*Event {
 	r := &reader{group: g, replicas: map[string]*replica{}, votes: map[uint64]*Event{}, firstLogged: map[Entry]uint64{}}
 	for i := range trace {
-		switch v := &trace[i]; {
+		v := &trace[i]
+		switch {
 		case v.EventKind() == engine.TraceAppend:
 			r.readRecord(v)
 		case v.Payload.Group == g.Range && v.Message != 0:

@@ -58,7 +58,7 @@ type cell struct {
 	reached     bool     // the protocol has that crash point
 	client      string   // the result of the client's COMMIT
 	blockedKeys []string // the keys whose readers block until the coordinator recovers
-	numUpdated  int      // of the keys that end up with the new value
+	numUpdated  int      // the number of keys that end up with the new value
 	isLost      bool     // the transaction is a lost commit
 	failed      string   // the result of a reader that got no value
 	untilTTL    bool     // the readers wait only until a Percolator lock expires

@@ -17,16 +17,18 @@ import (
 // Program is a script prepared for model checking: setup statements that run once without faults,
 // and the statements of each session, which are interleaved.
 type Program struct {
-	Name         string
-	setup        []lang.Statement
-	threads      []*thread
-	ignored      []lang.Statement       // ignored statements, such as those that order events
-	played       map[lang.Pos]play.Step // see expandPlays
-	kills        bool                   // the script itself crashes nodes
-	base         session.Config         // the default cluster configuration
-	names        nodename.Table         // of the nodes, after the setup
-	checks       []lang.Check           // every state is checked at the level of each; see scriptrun.CheckSelector
-	gates        map[string]gate        // for the sessions that model an AFTER
+	Name    string
+	setup   []lang.Statement
+	threads []*thread
+	ignored []lang.Statement       // ignored statements, such as those that order events
+	played  map[lang.Pos]play.Step // see expandPlays
+	kills   bool                   // the script itself crashes nodes
+	base    session.Config         // the default cluster configuration
+	checks  []lang.Check           // every state is checked at the level of each; see scriptrun.CheckSelector
+	// names has the names that the nodes have after the setup.
+	names nodename.Table
+	// gates has the gate of each session that models an AFTER, by the session's name.
+	gates        map[string]gate
 	hooks        hooks
 	expectations expectations
 	stopOnError  bool             // for tests: a session stops after its first error

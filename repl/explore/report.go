@@ -39,11 +39,12 @@ type Report struct {
 	together        *togetherTable // nil without Options.Together
 	expect          bool
 	answers         answerSets
-	problems        []string // of the writes whose values could not be computed
-	outcomes        map[string]outcome
-	blocked         int
-	blockedWhy      string // the WHY text of one blocked terminal state
-	blockedAt       int    // transitions to that state
+	// problems has the reason of each write whose value could not be computed.
+	problems   []string
+	outcomes   map[string]outcome
+	blocked    int
+	blockedWhy string // the WHY text of one blocked terminal state
+	blockedAt  int    // transitions to that state
 
 	counterexample counterexample // zero if Wrong is ""
 

@@ -186,7 +186,8 @@ func (l *eventLog) attribute(sess *session.Sessions, e *engine.TraceView) {
 	isJob := sess.Tooling().JobKey(e.Txn) != ""
 	// A ROLLBACK can come too late, so it counts only by its reply.
 	isEnding := e.Statement() == "COMMIT" || e.ReplyType() == view.ReplyRolledBack
-	switch t := l.txns[name]; {
+	t := l.txns[name]
+	switch {
 	case t == nil && isJob && l.isStudentsJob(sess, e.Txn):
 		l.txns[name] = newLoggedTxn(sess, e.Txn, byStudent)
 	case t == nil:

@@ -26,7 +26,8 @@ type File struct {
 	Header string // "on", "off", or "" if unspecified
 	// Decimal is "comma" or "point", and Dates is "dmy" or "mdy". Each is "" if unspecified.
 	Decimal, Dates string
-	Zone           *time.Location // of a TIMESTAMPTZ without an offset; nil is UTC
+	// Zone is the time zone of a TIMESTAMPTZ without an offset. It is UTC if it is nil.
+	Zone *time.Location
 	Grid
 	// Convert, if it is set, returns the Lines for the table t, which is nil if it must be created. The first is the
 	// header, and each of the others is a row.

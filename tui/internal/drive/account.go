@@ -68,7 +68,8 @@ func (b *sceneBuilder) announcement(txn uint64) (alarm scene.Alarm, isShown bool
 		survivesFault := hasFault && (t.HasAskedForVotes() || !isNarrated)
 		isDue := needsExplaining && hasJustEnded && !isNarrated
 		isLeftToSaga := !isPrepared && b.driver.isOfUnsuccessfulSaga(txn)
-		isShown = (isIncomplete || a.IsHarmed || survivesFault || isDue) && !isLeftToSaga
+		isDamaged := isIncomplete || a.IsHarmed
+		isShown = (isDamaged || survivesFault || isDue) && !isLeftToSaga
 	case txntrace.Aborted:
 		isUnexpected := !isNarrated && !t.clientWasTold(view.ReplyRolledBack)
 		isShown = t.HasAskedForVotes() || (isUnexpected && stepHasResults)

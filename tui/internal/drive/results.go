@@ -84,6 +84,13 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row scene.Resul
 	if isOutcomeUnknown && focus.ParseTxn(r.Txn) == b.subject.ID {
 		row.Advice = sanitizeTo(strings.TrimSpace(named.Error.Advice), maxDetailLen)
 	}
+	b.refineAnswer(&row, r)
+	return row
+}
+
+// refineAnswer rewords the answer in the row of r where the plain one would omit what matters, such as an
+// anomaly, a wait or a warning.
+func (b *sceneBuilder) refineAnswer(row *scene.Result, r *session.Result) {
 	switch {
 	case len(r.Anomalies) > 0:
 		var names []string
@@ -100,7 +107,7 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row scene.Resul
 	case row.IsTrivial && r.Text != "":
 		// The statement's output, like that of WHY, is a text in the picture's place.
 		row.Detail = ""
-		if b.driver.isShownAbove(r, isNew) {
+		if b.driver.isShownAbove(r, row.IsNew) {
 			row.Answer = "shown above"
 			row.IsShownAbove = true
 		}
@@ -121,7 +128,6 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row scene.Resul
 		row.Status = scene.Unresolved
 		row.IsTrivial = false
 	}
-	return row
 }
 
 // countMessagesOfCommit gives an autocommit statement the number of messages that WHY counts. The cost of

@@ -93,6 +93,11 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 		x.Note(in.noteOnMissingRule(LevelOf(st)))
 		return nil
 	}
+	return in.reportAnomalies(x, anomalies)
+}
+
+// reportAnomalies returns the error of a CHECK that has found anomalies, and adds their causes to its result.
+func (in *Inspector) reportAnomalies(x *stmt.Call, anomalies []engine.Anomaly) *result.Error {
 	message := DescribeAnomalies(x.Result.Anomalies)
 	for _, note := range in.describeSplitTxns(anomalies) {
 		x.Note(note)
