@@ -29,8 +29,24 @@ func (w *write) alwaysChanges(a assignment) bool {
 	if isOwn(right) {
 		left, right = right, left
 	}
-	constant, isConstant := w.constantOf(right)
-	return isOwn(left) && isConstant && changesOperand(operator, constant)
+	return isOwn(left) && allChangeOperand(operator, w.candidatesOf(right))
+}
+
+// allChangeOperand reports whether an operator changes its operand with each of some candidates for the other one.
+// It passes over a word such as 'home' for + and -, which would have failed with it.
+func allChangeOperand(operator string, candidates []terms) (hasChange bool) {
+	for _, candidate := range candidates {
+		constant, isConstant := constantOf(candidate.core())
+		isWord := isConstant && !strings.ContainsAny(constant, digits)
+		if isWord && (operator == "+" || operator == "-") {
+			continue
+		}
+		if !isConstant || !changesOperand(operator, constant) {
+			return false
+		}
+		hasChange = true
+	}
+	return hasChange
 }
 
 // changesOperand reports whether an operator with a constant changes its other operand each time.
@@ -52,19 +68,27 @@ func isJSONObject(text string) bool {
 	return strings.HasPrefix(strings.TrimSpace(text), "{") && strings.Contains(text, ":")
 }
 
-// constantOf returns the text of an operand that is a constant other than NULL. EXCLUDED.column stands for its
-// value in the first row of VALUES.
-func (w *write) constantOf(operand terms) (text string, isConstant bool) {
-	if len(operand) == 3 && operand.isAt(0, "excluded") {
-		head := w.own.before("values")
-		columns := head[head.index("("):].unwrapped().split(",")
-		i := slices.IndexFunc(columns, func(column terms) bool { return column.isColumn(operand[2].text) })
-		row := w.own.after("values").before(",", "on").unwrapped().split(",")
-		if i < 0 || i >= len(row) {
-			return "", false
-		}
-		operand = row[i].core()
+// candidatesOf returns the expressions for which an operand may stand. EXCLUDED.column stands for its value in the
+// first row of VALUES. Without a list of columns, that may be any value of the row.
+func (w *write) candidatesOf(operand terms) []terms {
+	if len(operand) != 3 || !operand.isAt(0, "excluded") {
+		return []terms{operand}
 	}
+	head := w.own.before("values")
+	columns := head[head.index("("):].unwrapped().split(",")
+	row := w.own.after("values").before(",", "on").unwrapped().split(",")
+	if columns == nil {
+		return row
+	}
+	i := slices.IndexFunc(columns, func(column terms) bool { return column.isColumn(operand[2].text) })
+	if i < 0 || i >= len(row) {
+		return nil
+	}
+	return row[i : i+1]
+}
+
+// constantOf returns the text of an operand that is a constant other than NULL.
+func constantOf(operand terms) (text string, isConstant bool) {
 	if operand.isAt(0, "-", "interval") {
 		if operand.isAt(0, "-") {
 			text = "-"

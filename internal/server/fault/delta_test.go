@@ -36,3 +36,24 @@ func TestAssignmentsThatCertainlyRepeat(t *testing.T) {
 		}
 	}
 }
+
+func TestUpsertsThatCertainlyRepeat(t *testing.T) {
+	for row, want := range map[string]bool{
+		"(id, n) VALUES (0, 1)": true,
+		"(id, n) VALUES (1, 0)": false,
+		"VALUES (1, 1)":         true,
+		"VALUES ('home', -2)":   true,
+		"VALUES (1, 0)":         false,
+		"VALUES (1, NULL)":      false,
+		"VALUES (1, DEFAULT)":   false,
+		"SELECT 1, f()":         false,
+	} {
+		h := newHarness(t, "unknown-committed")
+		for range 2 {
+			h.run("INSERT INTO t " + row + " ON CONFLICT (id) DO UPDATE SET n = t.n + excluded.n")
+		}
+		if got := h.LostAnswers(); strings.Contains(got, "possible duplicate") != want {
+			t.Errorf("%s:%s", row, got)
+		}
+	}
+}
