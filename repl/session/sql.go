@@ -334,10 +334,19 @@ func (c catalogStore) IsDown(key string) bool {
 
 // Newest returns the latest committed value of a key, or "". On a real database it is always "".
 func (c catalogStore) Newest(key string) string {
+	version, _ := c.newestVersion(key)
+	return version.Value
+}
+
+// Exists reports whether a key has a committed value. On a real database it is always false.
+func (c catalogStore) Exists(key string) bool {
+	version, found := c.newestVersion(key)
+	return found && !version.Deleted
+}
+
+func (c catalogStore) newestVersion(key string) (_ engine.VersionView, found bool) {
 	if store, isSimulated := c.Store.(clusterStore); isSimulated {
-		if all := store.cluster.VersionViews(key); len(all) > 0 {
-			return all[len(all)-1].Value
-		}
+		return store.cluster.NewestVersion(key)
 	}
-	return ""
+	return engine.VersionView{}, false
 }

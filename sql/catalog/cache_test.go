@@ -28,6 +28,7 @@ type cacheSession struct {
 
 func (r *cacheRun) Outcome(uint64) Outcome  { return Undecided }
 func (r *cacheRun) Newest(string) string    { return r.versions[len(r.versions)-1] }
+func (r *cacheRun) Exists(key string) bool  { return r.Newest(key) != "" }
 func (r *cacheRun) IsAbandoned(uint64) bool { return false }
 func (r *cacheRun) IsDown(string) bool      { return false }
 

@@ -69,6 +69,8 @@ type Store interface {
 	Outcome(txn uint64) Outcome
 	// Newest returns the latest committed value of a key, or "".
 	Newest(key string) string
+	// Exists reports whether a key has a committed value. That of a row is "" if the row has only its key.
+	Exists(key string) bool
 	// IsAbandoned reports whether a transaction that is in doubt can no longer commit.
 	IsAbandoned(txn uint64) bool
 	// IsDown reports whether the node that has a key is down, so that Newest cannot read the key.

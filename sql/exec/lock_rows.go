@@ -46,7 +46,7 @@ func (l *lock) adjust(r *Executor, t *schema.Table, row, before types.Row, exist
 			copy(row, before)
 		}
 	// A fixed snapshot still has a deleted row. A lock on that fails with CONFLICT.
-	case !l.isRelocked && r.Catalog.Store.Newest(t.OwnedKey(&t.Key, row)) == "":
+	case !l.isRelocked && !r.Catalog.Store.Exists(t.OwnedKey(&t.Key, row)):
 		l.isRelocked, l.isWaiting = true, true
 		r.lockRow(t, t.RowKey(row), parse.Locking{Share: true, NoWait: l.NoWait, Skip: l.Skip})
 	}

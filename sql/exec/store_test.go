@@ -45,6 +45,11 @@ func (s *mapStore) Newest(key string) string       { return s.values[key] }
 func (s *mapStore) IsAbandoned(uint64) bool        { return false }
 func (s *mapStore) IsDown(string) bool             { return false }
 
+func (s *mapStore) Exists(key string) bool {
+	_, exists := s.values[key]
+	return exists
+}
+
 func (s *mapStore) apply(op *engine.Op, isAside bool) (r engine.Result) {
 	if s.fail != nil {
 		if r.Err = s.fail(op); r.Err != nil {

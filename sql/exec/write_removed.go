@@ -46,5 +46,5 @@ func (r *Executor) isStillTaken(w *write) bool {
 	if w.isColumnOfNewRow() {
 		key = w.table.OwnedKey(&w.table.Key, w.after)
 	}
-	return r.Catalog.Shared || r.Catalog.Store.Newest(key) != ""
+	return r.Catalog.Shared || r.Catalog.Store.Exists(key)
 }

@@ -40,5 +40,10 @@ func (c *Conn) Abort(err *sqlerr.Error) {
 	}
 	c.attempt.isAborting = true
 	c.SQL.Abort(err)
+	// The store has aborted the transaction after most conflicts. The others must not differ, because the error
+	// says that the transaction has changed nothing.
+	if err.State == sqlerr.SerializationFailure && err != c.injected.Err {
+		c.Rollback()
+	}
 	c.attempt = attempt{}
 }

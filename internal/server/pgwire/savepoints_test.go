@@ -28,6 +28,47 @@ func TestRollbackToAfterAConcurrentDuplicate(t *testing.T) {
 	}
 }
 
+// A row that has only its key is stored as an empty value.
+func TestConcurrentDuplicateOfARowWithoutValues(t *testing.T) {
+	s := startServer(t, Config{})
+	a, rival := s.connect(), s.connect()
+	a.script(`CREATE TABLE links (a int, b int, PRIMARY KEY (a, b)) => CREATE TABLE
+		BEGIN ISOLATION LEVEL REPEATABLE READ; INSERT INTO links VALUES (7, 7); SAVEPOINT s => SAVEPOINT`)
+	rival.script("INSERT INTO links VALUES (1, 1) => INSERT 0 1")
+	a.script(`INSERT INTO links VALUES (1, 1) => 23505
+		ROLLBACK TO s; COMMIT => COMMIT
+		SELECT count(*) FROM links => 2`)
+}
+
+func TestKeyShareOfARowWithoutValuesAllowsAnUpdate(t *testing.T) {
+	s := startServer(t, Config{})
+	a, rival := s.connect(), s.connect()
+	a.script(`CREATE TABLE notes (id int PRIMARY KEY, body text); INSERT INTO notes VALUES (1) => INSERT 0 1
+		BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT id FROM notes FOR KEY SHARE => 1`)
+	rival.script("SELECT id FROM notes FOR NO KEY UPDATE NOWAIT => 1")
+}
+
+// The error says that the transaction has changed nothing, so no savepoint may keep an earlier write.
+func TestConflictEndsTheWholeTransaction(t *testing.T) {
+	for insert, rivals := range map[string][]string{
+		"INSERT INTO ids VALUES (1)":                        {"INSERT INTO ids VALUES (1)", "DELETE FROM ids WHERE id = 1"},
+		"INSERT INTO ids VALUES (5)":                        {"DELETE FROM ids WHERE id = 5"},
+		"INSERT INTO ids VALUES (5) ON CONFLICT DO NOTHING": {"DELETE FROM ids WHERE id = 5"},
+	} {
+		s := startServer(t, Config{})
+		a, rival := s.connect(), s.connect()
+		a.script(`CREATE TABLE ids (id int PRIMARY KEY); INSERT INTO ids VALUES (5) => INSERT 0 1
+			BEGIN ISOLATION LEVEL REPEATABLE READ; INSERT INTO ids VALUES (7); SAVEPOINT s => SAVEPOINT`)
+		for _, statement := range rivals {
+			rival.script(statement + " => ~ 1")
+		}
+		a.script(insert + ` => 40001
+			ROLLBACK TO s => 40001
+			COMMIT => ROLLBACK
+			SELECT count(*) FROM ids WHERE id = 7 => 0`)
+	}
+}
+
 // crashAll restarts each node, and so the coordinator of each open transaction.
 func (c *client) crashAll() {
 	for _, node := range []string{"n1", "n2", "n3"} {
