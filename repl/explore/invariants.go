@@ -164,7 +164,7 @@ func (run *runner) inDoubt() string {
 	if len(doubts) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s is in doubt on %s", phrase.Txn(doubts[0].txn), doubts[0].nodes[0])
+	return fmt.Sprintf("%s is in doubt on %s", phrase.Txn(doubts[0].txn), phrase.And(doubts[0].nodes))
 }
 
 // doubt is a transaction, and the nodes on which it is in doubt, in the cluster's order.
