@@ -154,8 +154,15 @@ func (w *writer) ruleOfDoubt() *rule {
 	return ruleBlocking
 }
 
-// ruleOfAbort returns the rule of the first event in the lineage of the abort that has one.
+// ruleOfAbort returns the rule of the first event in the lineage of the abort that has one. If several parts have
+// failed, the rule of a deadlock policy goes first, because the advice for a retry depends on it.
 func (w *writer) ruleOfAbort() *rule {
+	for _, e := range w.abortOrigins() {
+		switch e.EventKind() {
+		case engine.TraceDeadlock, engine.TraceDied, engine.TraceWounded:
+			return w.ruleOfAbortAt(e)
+		}
+	}
 	causes := w.Ancestry(w.Ending.Abort, w.Coordinator.Abort)
 	if find(causes, txntrace.EventNoQuorum) != nil {
 		return w.ruleOfNoQuorum()
