@@ -77,7 +77,8 @@ func executedLines(t *testing.T, program, script string) map[sourceLine]bool {
 	return executed
 }
 
-// lineRange returns the numbers of the first and the last line of an excerpt in its file.
+// lineRange returns the numbers of the first and the last line of an excerpt in its file. It leaves out the
+// signature of a function, because coverage begins at the first statement.
 func lineRange(t *testing.T, file, code string) (first, last int) {
 	src, err := os.ReadFile(file)
 	code, _, _ = strings.Cut(strings.ReplaceAll(code, "\t", ""), "// ...")
@@ -86,5 +87,9 @@ func lineRange(t *testing.T, file, code string) (first, last int) {
 		t.Fatalf("%s does not have this excerpt: %v\n%s", file, err, code)
 	}
 	first = strings.Count(before, "\n") + 1
-	return first, first + strings.Count(code, "\n") - 1
+	last = first + strings.Count(code, "\n") - 1
+	if strings.HasPrefix(code, "func ") {
+		first++
+	}
+	return first, last
 }
