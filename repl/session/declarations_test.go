@@ -51,21 +51,38 @@ func lastNotes(t *testing.T, s *Sessions, script string) []string {
 	return results[len(results)-1].Notes
 }
 
-func TestDeclarationBelongsToItsAuthor(t *testing.T) {
-	const (
-		zero        = "INVARIANT zero SUM KEYS a b = 0\n"
-		isChecked   = "PUT a 1 => ERROR INVARIANT"
-		isUnchecked = "PUT a 1 => OK"
+const (
+	zero        = "INVARIANT zero SUM KEYS a b = 0\n"
+	isChecked   = "PUT a 1 => ERROR INVARIANT"
+	isUnchecked = "PUT a 1 => OK"
 
-		kept         = "invariant zero holds, and is checked at every commit"
-		coinsDropped = "invariant coins is dropped: a lesson or an exercise declared it"
-		withAllRules = "your own settings return: without nothing"
-	)
-	for name, c := range map[string]struct {
-		script string
-		notes  []string // of the script's last statement
-		check  string
-	}{
+	kept         = "invariant zero holds, and is checked at every commit"
+	coinsDropped = "invariant coins is dropped: a lesson or an exercise declared it"
+	withAllRules = "your own settings return: without nothing"
+)
+
+type declarationCase struct {
+	script string
+	notes  []string // of the script's last statement
+	check  string
+}
+
+func runDeclarationCases(t *testing.T, cases map[string]declarationCase) {
+	for name, c := range cases {
+		t.Run(name, func(t *testing.T) {
+			s, _ := newDeclaringSessions(t)
+			if got := lastNotes(t, s, c.script); !slices.Equal(got, c.notes) {
+				t.Errorf("notes:\n got %q\nwant %q", got, c.notes)
+			}
+			if c.check != "" {
+				lastNotes(t, s, c.check)
+			}
+		})
+	}
+}
+
+func TestDeclarationBelongsToItsAuthor(t *testing.T) {
+	runDeclarationCases(t, map[string]declarationCase{
 		"a lesson's end at RESET": {
 			"LESSON unsafe; RESET", []string{withAllRules, coinsDropped},
 			"SHOW without => value=nothing; PUT c 1 => OK",
@@ -114,6 +131,10 @@ func TestDeclarationBelongsToItsAuthor(t *testing.T) {
 			[]string{withAllRules, coinsDropped}, "",
 		},
 		"BACK undoes the user's": {"LESSON unsafe; SET gc on; BACK; RESET", []string{withAllRules, coinsDropped}, ""},
+		"BACK undoes the user's in a journal that begins after a lesson": {
+			"SET journal off; LESSON unsafe; SET journal on; SET gc on; BACK; RESET",
+			[]string{withAllRules, coinsDropped}, "SHOW gc => value=off",
+		},
 		"a new journal knows the user's": {
 			"SET journal off; SET sync 1ms; LESSON replicated; PUT a 1; BACK; CLUSTER",
 			[]string{"your own settings return: sync 1ms, latency 0s, journal off"}, "",
@@ -121,7 +142,11 @@ func TestDeclarationBelongsToItsAuthor(t *testing.T) {
 		"a saved run knows a lesson's": {
 			"LESSON unsafe; SAVE f.kv; CLUSTER; SOURCE f.kv; RESET", []string{withAllRules, coinsDropped}, "",
 		},
+	})
+}
 
+func TestInvariantLastsAcrossReset(t *testing.T) {
+	runDeclarationCases(t, map[string]declarationCase{
 		"an invariant lasts": {zero + "RESET; RESET", []string{kept}, isChecked + "; BACK; " + isChecked},
 		"an invariant lasts on sites": {
 			"CLUSTER SITES a=5 | b=-5\n" + zero + "RESET", []string{"2 keys discarded, BACK restores them", kept}, isChecked,
@@ -151,17 +176,7 @@ func TestDeclarationBelongsToItsAuthor(t *testing.T) {
 			zero + "RESET; SAVE f.kv; CLUSTER; SOURCE f.kv; RESET", []string{kept}, isChecked,
 		},
 		"a scheduled commit is checked": {zero + "RESET", []string{kept}, "AFTER 1s PUT a 1; ADVANCE 2s => ERROR INVARIANT"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			s, _ := newDeclaringSessions(t)
-			if got := lastNotes(t, s, c.script); !slices.Equal(got, c.notes) {
-				t.Errorf("notes:\n got %q\nwant %q", got, c.notes)
-			}
-			if c.check != "" {
-				lastNotes(t, s, c.check)
-			}
-		})
-	}
+	})
 }
 
 // The web page stores the statements of all clusters, including each RESET.

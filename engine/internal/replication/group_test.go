@@ -1,6 +1,7 @@
 package replication_test
 
 import (
+	"errors"
 	"testing"
 
 	"conclave/engine/internal/base"
@@ -105,5 +106,31 @@ func TestGroupFollowsNewestLeader(t *testing.T) {
 	}
 	if v := g.Violations; len(v) != 2 || v[1].Index != 2 || v[1].Terms != [2]uint64{1, 2} {
 		t.Errorf("violations: %+v", g.Violations)
+	}
+}
+
+// A leader has the entries that were committed in earlier terms (Raft §5.4.3). Delayed votes can also elect a
+// leader of an old term, and that one need not have them.
+func TestGroupChecksLeaderCompleteness(t *testing.T) {
+	for _, c := range []struct {
+		rule     string
+		term     uint64
+		last     raft.EntryID
+		violates bool
+	}{
+		{"a later leader has every entry", 6, raft.EntryID{Term: 5, Index: 3}, false},
+		{"a later leader lacks an entry", 6, raft.EntryID{Term: 1, Index: 2}, true},
+		{"an earlier leader lacks an entry", 4, raft.EntryID{Term: 1, Index: 2}, false},
+	} {
+		g := groupWithTerms(1, 1, 5)
+		leader := replication.New(1, 2).Raft
+		snapshot := &wal.Snapshot{Term: c.last.Term, Index: c.last.Index}
+		if err := errors.Join(leader.Replay(snapshot), leader.Replay(&wal.Term{Term: c.term})); err != nil {
+			t.Fatal(err)
+		}
+		g.RecordLeader(leader)
+		if (g.Violations != nil) != c.violates {
+			t.Errorf("%s: violations %v", c.rule, g.Violations)
+		}
 	}
 }

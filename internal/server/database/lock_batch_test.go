@@ -73,3 +73,16 @@ func TestCascadeLocksItsChildrenAtOnce(t *testing.T) {
 		other.script("SELECT count(*) = 0 FROM child => t")
 	})
 }
+
+// FOR UPDATE and DELETE conflict with FOR KEY SHARE on each row of its batch, also on the first and the last one.
+func TestBatchLocksEveryGuard(t *testing.T) {
+	for _, k := range []string{"3", "4", "5"} {
+		withDB(t, "", database.Config{}, func(db *testDB) {
+			c, other := db.connect(), db.connect()
+			c.script(createRows + "\nBEGIN; SELECT count(*) FROM (SELECT 1 FROM t WHERE k BETWEEN 3 AND 5 FOR UPDATE) f => 3")
+			other.script("SELECT k FROM t WHERE k = " + k + " FOR KEY SHARE NOWAIT => 55P03")
+			c.script("ROLLBACK; BEGIN; DELETE FROM t WHERE k BETWEEN 3 AND 5 => DELETE 3")
+			other.script("SELECT k FROM t WHERE k = " + k + " FOR KEY SHARE NOWAIT => 55P03")
+		})
+	}
+}
