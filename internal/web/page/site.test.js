@@ -118,6 +118,27 @@ test("the dashboard follows the menu, the buttons and the window", async () => {
   await screen().last().filter({ hasText: "quit" }).waitFor();
 });
 
+test("a counterexample is played beside the user's cluster", async () => {
+  const script = "CLUSTER SITES Bank: | Paris: A=1 | Delhi: B=1\nSET without wait-before-abort\nMSET A 2 B 2\n";
+  await open(`#run=&file=t.kv:${packed(script)}`);
+  await shows("kv>");
+  await enter("PUT bob 7", "committed");
+  await enter("EXPLORE t.kv CRASHES 1", "DASHBOARD COUNTEREXAMPLE");
+  await enter("DASHBOARD COUNTEREXAMPLE", "q returns to your cluster");
+  await page.keyboard.press("g");
+  await shows("CHECK failed");
+  await press("Return to your cluster");
+  await shows("kv>");
+  await enter("INCR bob 70", "77");
+});
+
+test("a linked script goes on after a violated invariant", async () => {
+  await open(nativeLink("talk.kv", "INVARIANT zero SUM KEYS a = 0\nPUT a 1\nSAY The sum is wrong now.\n"));
+  await dashboard();
+  await page.keyboard.press("g");
+  await says("The sum is wrong now.");
+});
+
 test("exercises have a SCORE, also in a copied link", async () => {
   await open("#run=exercise+in-doubt+--start");
   await shows("kv>");
