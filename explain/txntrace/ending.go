@@ -68,6 +68,10 @@ func Writers(participants []*Participant) []*Participant {
 func (t *Txn) findEnding() *Ending {
 	end := &Ending{Commit: t.firstCommit(), Abort: t.abortPoint()}
 	for _, p := range t.Voters() {
+		// A node that is down restarts in doubt if its crash has lost the record of a heuristic decision.
+		if p.Heuristic != nil && t.IsMissingOnDisk(p.Heuristic) {
+			p.Heuristic = nil
+		}
 		if t.lacksWrites(p, end) {
 			end.Lacking = append(end.Lacking, p)
 		}
