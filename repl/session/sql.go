@@ -307,11 +307,21 @@ func (c catalogStore) Outcome(txn uint64) catalog.Outcome {
 		return catalog.Aborted
 	case v.Outcome == view.OutcomePartial: // only the stored data shows which changes have taken effect
 		return catalog.Forgotten
-	// If every node is up and none knows the transaction, its record has been discarded.
-	case err != nil, v.Outcome == view.OutcomeUnknown && len(c.LiveNodes()) == len(c.NodeNames()):
+	case err != nil, v.Outcome == view.OutcomeUnknown && c.isDiscarded(txn):
 		return catalog.Forgotten
 	}
 	return catalog.Undecided
+}
+
+// isDiscarded reports whether a transaction that no running node knows has ended, and its record is gone. It may
+// yet commit if a node is down, or if its coordinator has given up on a request that is still in flight.
+func (c catalogStore) isDiscarded(txn uint64) bool {
+	if len(c.LiveNodes()) < len(c.NodeNames()) {
+		return false
+	}
+	store, isSimulated := c.Store.(clusterStore)
+	isOfTxn := func(m engine.MessageView) bool { return m.Txn == txn }
+	return !isSimulated || !slices.ContainsFunc(store.cluster.Messages(), isOfTxn)
 }
 
 // IsAbandoned reports whether a transaction that is in doubt can no longer commit.
