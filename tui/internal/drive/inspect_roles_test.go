@@ -363,7 +363,11 @@ func (k *cardInspection) wantCoordinatorState(v involvement) string {
 	hasDecided := slices.ContainsFunc(v.RecordsOn(k.node.Node), func(r *txntrace.Record) bool {
 		return r.RecordType() == view.RecordCommit && r.IsDurable && !r.IsEntry()
 	})
+	// Without these rules, the coordinator can forget a commit that a participant has lost, or has not received.
+	mayForgetEarly := isOneOf(k.c.Tooling().Without(), engine.AllAcks, engine.ForcedCommit)
 	switch {
+	case hasDecided && mayForgetEarly && v.asCoordinator.Txn == 0 && v.account.IsHarmed:
+		return "FORGOTTEN"
 	case hasDecided:
 		return "COMMITTED"
 	case v.asCoordinator.Txn != 0:
