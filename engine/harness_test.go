@@ -161,7 +161,7 @@ func (h *harness) checkClean() {
 // records counts the records of a type in a node's log.
 func (h *harness) records(n base.NodeID, typ wal.Type) int {
 	count := 0
-	for _, e := range scheduler.LogOf(h.world.Nodes[n]).Tail(1 << 20) {
+	for _, e := range scheduler.LogOf(h.world.Nodes[n]).AbridgedTail(1 << 20) {
 		if e.Record != nil && e.Record.Type() == typ {
 			count++
 		}

@@ -149,15 +149,16 @@ func (c logCache) load(n *node.Node) map[base.TxnID]loggedTxn {
 	for _, t := range n.Coordinators() {
 		all[t.ID] = loggedTxn{open: t.Phase != txn.Ended && !t.IsAborting()}
 	}
-	tail := scheduler.LogOf(n).Tail(1)
-	losesTail := len(tail) == 1 && tail[0].Record == nil // recovery drops it (rule W2)
+	log := scheduler.LogOf(n)
+	_, isLastIntact := log.Record(log.LastLSN())
+	losesTail := log.Len() > 0 && !isLastIntact // recovery drops it (rule W2)
 	for _, id := range n.PreparedOrphans(losesTail) {
 		all[id] = loggedTxn{open: true}
 	}
 	for _, id := range n.CommittedTxns(losesTail || c.isCommitUnforced) {
 		all[id] = loggedTxn{isCommitted: true}
 	}
-	scheduler.LogOf(n).Entries(1, func(e wal.Entry) bool {
+	log.Entries(1, func(e wal.Entry) bool {
 		if e.Record == nil || !c.inDoubt[e.Record.TxnID()] { // nil if torn or corrupt
 			return true
 		}

@@ -54,7 +54,7 @@ func fillLog(
 	if log == nil {
 		return nil, 0
 	}
-	tail = log.Tail(max(limits.Records, recentRecords))
+	tail = log.AbridgedTail(max(limits.Records, recentRecords))
 	shown := tail[max(len(tail)-limits.Records, 0):]
 	v.Log = slices.Grow(v.Log, len(shown))
 	for _, e := range shown {

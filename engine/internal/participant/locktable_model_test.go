@@ -199,6 +199,17 @@ func describeEntry(p *Participant, key string) string {
 	return text
 }
 
+// holdsOfAllKeys is Holds by a scan of the keys.
+func holdsOfAllKeys(p *Participant) (list []Hold) {
+	p.keys.Ascend(p.Span, func(rec *record) bool {
+		if entryOf(rec) != nil {
+			list = append(list, holdsOf(rec)...)
+		}
+		return true
+	})
+	return list
+}
+
 // servedBy returns the transactions whose request a step has answered.
 func servedBy(out *effect.List) (ids []base.TxnID) {
 	for _, e := range out.Effects {
@@ -252,6 +263,7 @@ func TestLockTableAgainstAListOfWaiters(t *testing.T) {
 			for key, k := range model {
 				got, want = got+"\n"+key+": "+describeEntry(p, key), want+"\n"+key+": "+k.describe()
 			}
+			got, want = fmt.Sprint(got, "\n", p.Holds()), fmt.Sprint(want, "\n", holdsOfAllKeys(p))
 			if got != want {
 				t.Fatalf("seed %d:\n%s\n\ngot %s\n\nwant %s", seed, strings.Join(history, "\n"), got, want)
 			}

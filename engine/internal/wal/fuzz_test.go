@@ -33,7 +33,7 @@ func FuzzOpen(tf *testing.F) {
 		}
 		disk.Sync()
 		before := contents(disk)
-		Inspect(disk).Tail(100)
+		Inspect(disk).AbridgedTail(100)
 		l, rec, err := Open(disk)
 		if err != nil {
 			if _, ok := errors.AsType[*CorruptError](err); !ok || !maps.Equal(before, contents(disk)) {

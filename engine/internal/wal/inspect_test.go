@@ -4,6 +4,7 @@ import (
 	"errors"
 	"maps"
 	"reflect"
+	"slices"
 	"testing"
 
 	"conclave/engine/internal/base"
@@ -24,23 +25,23 @@ func droppedLog(t *testing.T, n int) (*sim.Disk, *Log, []Record) {
 	return disk, l, records
 }
 
-func TestTail(t *testing.T) {
+func TestAbridgedTail(t *testing.T) {
 	_, l, records := droppedLog(t, 45)
 	for n := range 40 {
-		entries := l.Tail(n)
+		entries := l.AbridgedTail(n)
 		want := min(n, 35)
 		if len(entries) != want {
-			t.Fatalf("Tail(%d) has %d entries", n, len(entries))
+			t.Fatalf("AbridgedTail(%d) has %d entries", n, len(entries))
 		}
 		for i, e := range entries {
 			lsn := 45 - want + i + 1
 			if e.LSN != base.LSN(lsn) || !reflect.DeepEqual(e.Record, records[lsn-1]) || !e.Synced {
-				t.Fatalf("Tail(%d)[%d] is %+v", n, i, e)
+				t.Fatalf("AbridgedTail(%d)[%d] is %+v", n, i, e)
 			}
 		}
 	}
 	l.Append(&End{9}, false)
-	if e := l.Tail(2); !e[0].Synced || e[1].Synced {
+	if e := l.AbridgedTail(2); !e[0].Synced || e[1].Synced {
 		t.Errorf("synced: %t, %t", e[0].Synced, e[1].Synced)
 	}
 	if got, ok := l.Record(46); !ok || !reflect.DeepEqual(got, &End{9}) {
@@ -140,7 +141,7 @@ func TestInspect(t *testing.T) {
 func TestInspectTornTail(t *testing.T) {
 	data, ends := logOf(t, randomRecords(1, 5))
 	l := Inspect(diskOf(LogFile, data[:len(data)-1]))
-	entries := l.Tail(9)
+	entries := l.AbridgedTail(9)
 	if len(entries) != 5 {
 		t.Fatalf("%d entries", len(entries))
 	}
@@ -157,7 +158,7 @@ func TestInspectAfterDamagedLength(t *testing.T) {
 	_, l, _ := droppedLog(t, 19)
 	l.Corrupt(14, 0)
 	l.Corrupt(15, PayloadBit)
-	entries := Inspect(l.disk).Tail(9)
+	entries := Inspect(l.disk).AbridgedTail(9)
 	lost := Entry{LSN: 15, Synced: true, File: LogFile, Offset: noOffset}
 	if len(entries) != 9 || entries[4] != lost || entries[5].Record == nil {
 		t.Errorf("%d entries: %+v", len(entries), entries)
@@ -171,7 +172,7 @@ func TestInspectAfterDamagedLength(t *testing.T) {
 func TestInspectWithDamagedCheckpoint(t *testing.T) {
 	disk, _, records := droppedLog(t, 25)
 	disk.Open(CheckpointFile).FlipBit(40, 1)
-	entries := Inspect(disk).Tail(99)
+	entries := Inspect(disk).AbridgedTail(99)
 	if len(entries) != 15 || entries[0].LSN != 11 {
 		t.Fatalf("%d entries: %+v", len(entries), entries)
 	}
@@ -203,7 +204,7 @@ func TestCrashAtUnsyncedEnds(t *testing.T) {
 				l.Append(rec, false)
 			}
 			err := l.TruncateUnsynced(l.UnsyncedEnds()[i] - int64(short))
-			last := Inspect(disk).Tail(1)[0]
+			last := Inspect(disk).AbridgedTail(1)[0]
 			isTorn := last.Record == nil
 			if err != nil || int(last.LSN) != numSynced+i+1 || isTorn != (short > 0) {
 				t.Errorf("%d bytes before end %d: the log ends with %+v: %v", short, i, last, err)
@@ -222,6 +223,32 @@ func TestRaftEntryIsDescribedLikeItsRecord(t *testing.T) {
 	} {
 		if got := describe(&RaftEntry{Term: 2, Index: 3, Record: rec}); !reflect.DeepEqual(got, describe(rec)) {
 			t.Errorf("%+v: got %v, want %v", rec, got, describe(rec))
+		}
+	}
+}
+
+func TestAbridgedRecordReadsLikeTheWholeOne(t *testing.T) {
+	random := sim.NewRand(1, "writes")
+	for _, n := range []int{0, 5, MaxAbridgedWrites, MaxAbridgedWrites + 1, 1000} {
+		var writes []base.Write
+		for len(writes) < n {
+			writes = append(writes, randomWrites(random)...)
+		}
+		writes = writes[:n]
+		prepared := &Prepared{Writes: writes, Reads: randomReads(random)}
+		records := []Record{prepared, &Committed{OnePhase: true, Writes: writes}, &RaftEntry{Record: prepared}}
+		l := Create(sim.NewDisk())
+		mustAppend(t, l, records...)
+		for i, e := range l.AbridgedTail(len(records)) {
+			if got, want := e.Record.Detail(""), records[i].Detail(""); got != want || NumWrites(e.Record) != n {
+				t.Errorf("%q with %d writes, want %q with %d", got, NumWrites(e.Record), want, n)
+			}
+			if got := WritesOf(Inner(e.Record)); !slices.Equal(got, writes[:min(n, MaxAbridgedWrites)]) {
+				t.Errorf("of %d writes, the abridged record has %v", n, got)
+			}
+			if whole, _ := l.Record(e.LSN); len(WritesOf(Inner(whole))) != n {
+				t.Errorf("Record has abridged %d writes", n)
+			}
 		}
 	}
 }

@@ -116,7 +116,7 @@ func checkRecovery(t *rapid.T, data []byte) (corrupt bool) {
 // checkInspect checks that Inspect sees the same number of records as recovery.
 func checkInspect(t *rapid.T, disk *sim.Disk, records int) {
 	l := Inspect(disk)
-	if n := len(l.Tail(1000)); n != records || l.SyncedLSN() != base.LSN(records) {
+	if n := len(l.AbridgedTail(1000)); n != records || l.SyncedLSN() != base.LSN(records) {
 		t.Fatalf("Inspect sees %d records, %d synced; there are %d", n, l.SyncedLSN(), records)
 	}
 }
