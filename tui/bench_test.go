@@ -146,28 +146,83 @@ func processTime() time.Duration {
 
 func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
-// BenchmarkAfterHeavyStatements measures a commit that plays after statements with many events, and
-// then the slowest of five steps back.
+// BenchmarkAfterHeavyStatements measures a commit that plays after statements with many events: all its
+// frames, and the longest, which must take under 50 ms. It then measures the slowest of five steps back.
 func BenchmarkAfterHeavyStatements(b *testing.B) {
 	defer debug.SetGCPercent(debug.SetGCPercent(200))
 	for _, run := range heavyRuns(b, 1) {
 		b.Run(run.name, func(b *testing.B) {
-			var commit, slowestBack time.Duration
+			var commit, longestFrame, slowestBack time.Duration
 			for b.Loop() {
 				s := newHarness(b, "", 80, 24).enterAtOnce(run.lines...)
-				runtime.GC()
-				start := processTime()
-				s.enter(distributedWrite).screen()
-				commit, slowestBack = processTime()-start, 0
+				commit, longestFrame = timeFrames(s, func() { s.enter(distributedWrite) })
+				slowestBack = 0
 				for range 5 {
-					runtime.GC()
-					start := processTime()
-					s.press("left").screen()
-					slowestBack = max(slowestBack, processTime()-start)
+					back, _ := timeFrames(s, func() { s.press("left") })
+					slowestBack = max(slowestBack, back)
 				}
 			}
 			b.ReportMetric(milliseconds(commit), "cpu-ms/commit")
+			b.ReportMetric(milliseconds(longestFrame), "cpu-ms/longest-frame")
 			b.ReportMetric(milliseconds(slowestBack), "cpu-ms/back")
+		})
+	}
+}
+
+// timeFrames returns the CPU time of all frames that act causes, and of the longest. A frame is a job, if there
+// is one, the handling of a message, and the rendering.
+func timeFrames(s *harness, act func()) (sum, longest time.Duration) {
+	runtime.GC()
+	start := processTime()
+	s.onUpdate = func(tea.Msg) {
+		s.screen()
+		frame := processTime() - start
+		sum += frame
+		longest = max(longest, frame)
+		start += frame
+	}
+	act()
+	s.onUpdate = nil
+	return sum, longest
+}
+
+// lectureLines returns n lines of a lecture: writes, reads, commits on two nodes, faults and BACK.
+func lectureLines(n int) (lines []string) {
+	for i := 0; len(lines) < n; i++ {
+		lines = append(lines,
+			fmt.Sprintf("PUT k%d %d", i%50, i), fmt.Sprintf("GET k%d", i%50), "INCR count 1",
+			"BEGIN", fmt.Sprint("PUT ann ", i), fmt.Sprint("PUT zoe ", i), "COMMIT",
+			fmt.Sprintf("MSET bob %d sue %d", i, i), "SCAN")
+		switch i % 10 {
+		case 0:
+			lines = append(lines, "KILL n2", "RECOVER n2")
+		case 5:
+			lines = append(lines, "DELETE ann", "BACK")
+		}
+	}
+	return lines[:n]
+}
+
+// BenchmarkLongSession measures the live heap after typed lines that have played to their end. With the
+// program's GC target, the process takes up to three times as much.
+func BenchmarkLongSession(b *testing.B) {
+	table := []string{
+		"CREATE TABLE t (id INT PRIMARY KEY, v INT);", "INSERT INTO t SELECT generate_series(1, 4000), 0;",
+	}
+	for _, run := range []heavyRun{
+		{"mixed", lectureLines(2000)},
+		{"table", append(table, slices.Repeat([]string{"PUT k 1"}, 100)...)},
+		{"loads", slices.Repeat([]string{"LOAD transfer FOR 5s"}, 6)},
+	} {
+		b.Run(run.name, func(b *testing.B) {
+			var stats runtime.MemStats
+			for b.Loop() {
+				s := newHarness(b, "", 80, 24).enter(run.lines...)
+				runtime.GC()
+				runtime.ReadMemStats(&stats)
+				runtime.KeepAlive(s)
+			}
+			b.ReportMetric(float64(stats.HeapAlloc)/1e6, "live-MB")
 		})
 	}
 }

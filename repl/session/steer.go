@@ -31,10 +31,17 @@ type clientMark struct {
 	open      []Failure
 }
 
+// SnapshotIfReplayIsCostly takes a snapshot if a Return to the current point would replay many events. It does
+// nothing before ExpectBack.
+func (t Tooling) SnapshotIfReplayIsCostly() {
+	s := t.sessions
+	s.maybeSnapshotAfterEvents(s.snapshots.eventGap(&s.journal))
+}
+
 // Mark returns the current point. Its cost does not depend on the length of the run, except that after
 // ExpectBack it takes a snapshot if a Return to this point would replay many events.
 func (s *Sessions) Mark() Mark {
-	s.maybeSnapshotAfterEvents(s.snapshots.eventGap(&s.journal))
+	s.Tooling().SnapshotIfReplayIsCostly()
 	m := Mark{journal: s.journal.Prefix(s.journal.Len()), script: s.script}
 	m.script.failures = slices.Clip(m.script.failures)
 	m.script.passed = slices.Clip(m.script.passed)
