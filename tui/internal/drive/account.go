@@ -191,12 +191,27 @@ func (b *sceneBuilder) addAccount(s *scene.Scene) {
 		s.Caption = append(s.Caption, a.Rule)
 	}
 	if alarm != nil {
-		// The caption has the summary, so the alarm shrinks to "T4 IN DOUBT", and is no longer an
-		// announcement.
-		alarm.AccountOf = 0
-		alarm.LinearWords = ""
-		alarm.Words = b.name(a.Txn) + " " + cmp.Or(s.Step.Facts.SplitLabel, endingNames[a.State])
+		// The caption has the summary.
+		*alarm = b.shortAlarm(*alarm)
 	}
+}
+
+// shortAlarm reduces an announcement to the transaction's ending and its damage, such as "T4 IN DOUBT".
+func (b *sceneBuilder) shortAlarm(announcement scene.Alarm) scene.Alarm {
+	txn := announcement.AccountOf
+	a := b.account(txn)
+	words := b.name(txn) + " " + cmp.Or(b.splitLabel(txn), endingNames[a.State])
+	harm := b.model(txn).Harm()
+	switch {
+	case b.incompleteCommit(a) != "":
+		words += " without a write that has failed"
+	case harm == nil:
+	case harm.Damage == txntrace.InAnomaly:
+		words += ", and is part of the anomaly " + harm.Anomaly.Name
+	case harm.Damage == txntrace.UnbackedCommit:
+		words += ", but no decision is left to tell a participant in doubt"
+	}
+	return scene.Alarm{Words: words, Tone: announcement.Tone}
 }
 
 var endingNames = map[txntrace.State]string{

@@ -30,7 +30,7 @@ func (b *sceneBuilder) omitSummaryShownByWhy(s *scene.Scene) {
 			continue
 		}
 		if alarm := announcementIn(s.Alarms, txn); alarm != nil {
-			*alarm = scene.Alarm{Words: b.name(txn) + " " + endingNames[b.account(txn).State], Tone: alarm.Tone}
+			*alarm = b.shortAlarm(*alarm)
 		}
 		if facts := &s.Step.Facts; facts.IsCaptionOfAccount && facts.Account.Txn == txn {
 			facts.IsCaptionOfAccount = false
