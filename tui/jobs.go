@@ -97,6 +97,7 @@ func (m *model) applyResult(msg jobResult) tea.Cmd {
 		m.editor.complete(forward)
 	}
 	m.playback.newError = lastErrorOf(msg.results)
+	m.resumeIfPauseHasEnded()
 	m.updatePlayState()
 	m.updateFaultTimeLimit()
 	// This must follow updatePlayState, which may have ended the line.

@@ -45,7 +45,11 @@ func (m *model) playLine(line drive.Line) tea.Cmd {
 		m.lineProgress = lineProgress{pausesAtCommit: isSuggestedCommit}
 		m.playback.switchToLine(linePlaying)
 	}
-	return m.submitLine(line)
+	cmd := m.submitLine(line)
+	if goesBack {
+		m.playback.beginPause()
+	}
+	return cmd
 }
 
 // playShortcut runs the statement of a key or a click. A pause stays, so that further faults can
@@ -64,9 +68,39 @@ func (m *model) submitLine(line drive.Line) tea.Cmd {
 	m.prompt.followsRefusal = false
 	m.uncoverPicture()
 	m.faultTimeLimit.restartOnFault(line.Stmts)
+	pause := m.playback.pause
 	return m.submitEvenIfQueueFull(func(d *drive.Driver) error {
+		if line.Intervenes {
+			pause.hasEnded = pause.hasEnded || !d.Player().InFlight()
+			line.Intervenes = !pause.hasEnded
+		}
 		return noticeOf(d.Player().Enter(line))
 	})
+}
+
+// linePause is the pause in which a line was typed. A line can be typed ahead of queued jobs, so only its own job
+// can tell whether a statement is still paused. For example, BACK pauses in case it returns into a statement, but
+// usually ends between two. The lines that were typed ahead then run as if there had been no pause.
+type linePause struct {
+	// hasEnded means that a line has found no statement to intervene in. Like the driver, it belongs to the
+	// running job.
+	hasEnded bool
+}
+
+// beginPause makes the lines that are typed from now on independent of earlier ones.
+func (p *playback) beginPause() { p.pause = new(linePause) }
+
+// resumeIfPauseHasEnded lets a line play that was typed ahead into a pause which has ended. It waits for the last
+// queued job.
+func (m *model) resumeIfPauseHasEnded() {
+	if len(m.jobs.queue) > 0 || !m.playback.pause.hasEnded {
+		return
+	}
+	m.playback.beginPause()
+	if m.playback.state == linePaused {
+		m.playback.state = linePlaying
+		m.lineProgress = lineProgress{}
+	}
 }
 
 // runAtOnce runs statements that the user has entered, without playing them event by event.

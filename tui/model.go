@@ -115,7 +115,7 @@ func newModel(w *World) *model {
 	m := &model{
 		world: w, profile: w.Profile,
 		after: after, now: time.Now,
-		playback: playback{speed: 1},
+		playback: playback{speed: 1, pause: new(linePause)},
 	}
 	m.runState = newRunState(m, drive.New(w.Sessions, w.Script))
 	m.chooseTheme(w.startTheme)

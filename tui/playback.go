@@ -14,6 +14,8 @@ type playback struct {
 	state          playState
 	stateAfterLine playState // the state to return to when the line in flight ends
 	speed          float64   // divides every wait; 1 is normal speed
+	// pause is never nil. Each line that is entered keeps it until its job runs.
+	pause *linePause
 
 	// isPausedByError means that the last job has stopped automatic playback, or a run to the end,
 	// before the script passes an error.
@@ -135,6 +137,7 @@ func (m *model) pause() {
 		m.ui.Ahead = nil
 	}
 	m.playback.state = m.playback.state.paused()
+	m.playback.beginPause()
 	// The messages that a playing script has moved return too.
 	m.playback.timeOffset = 0
 }

@@ -320,7 +320,7 @@ func TestWhenTheRestOfALineRunsAtOnce(t *testing.T) {
 			s := newHarness(t, "", 80, 24)
 			s.m.lineProgress = c.play
 			s.m.status = c.status
-			s.m.playback = playback{state: linePaused, speed: 1}
+			s.m.playback = playback{state: linePaused, speed: 1, pause: new(linePause)}
 			s.m.faultTimeLimit = faultTimeLimit{isRunning: true, elapsed: c.sinceFault}
 			if isResumed {
 				s.runCmd(s.m.togglePause())
@@ -400,7 +400,7 @@ func TestPlaybackWaitsForTheFirstArrival(t *testing.T) {
 		milli: eventDelay, 12 * milli: 720 * milli, time.Second: maxLatencyDelay,
 	} {
 		s := newHarness(t, threePuts, 80, 24)
-		s.m.playback = playback{state: scriptPlaying, speed: 2}
+		s.m.playback = playback{state: scriptPlaying, speed: 2, pause: new(linePause)}
 		s.m.scene.Now = time.Minute
 		s.m.scene.Network.Messages = arrivingAt(time.Hour, time.Minute+latency, time.Hour)
 		s.m.startSceneTimer()
