@@ -89,6 +89,9 @@ func ParseRubricFor(file string, src []byte, names nodename.Table) (*Rubric, err
 		return nil, err
 	}
 	for _, st := range stmts {
+		if st.Pos.Line > r.markerLine {
+			st.Format = 0 // only the set-up can be a saved run
+		}
 		task := r.taskAt(st.Pos.Line)
 		_, isQuit := st.Node.(lang.Quit)
 		_, isBack := st.Node.(lang.Back)
@@ -216,10 +219,7 @@ func (r *Rubric) linesWithMigratedSetup() []string {
 	lines := splitLines(r.Source)
 	isMarker := func(line string) bool { return submissionMarker().MatchString(plainText(line)) }
 	setup := lines[:max(0, slices.IndexFunc(lines, isMarker))]
-	copy(setup, strings.Split(lang.Migrate(strings.Join(setup, "\n")), "\n"))
-	if header := slices.Index(setup, lang.SaveHeader("")); header >= 0 {
-		setup[header] = ""
-	}
+	copy(setup, strings.Split(lang.WithoutHeader(lang.Migrate(strings.Join(setup, "\n"))), "\n"))
 	return lines
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"conclave/engine/protocol/nodename"
+	"conclave/repl/lang/saveformat"
 )
 
 // Each statement is a struct with one field per argument. Field tags guide the parser (grammar.go):
@@ -24,6 +25,8 @@ type Statement struct {
 	IsHidden bool   // LESSON runs the statement without showing it
 	// IsOfLesson means that the statement belongs to a lesson or an exercise, wherever it runs.
 	IsOfLesson bool
+	// Format is the format of saved runs whose rules the statement follows. It is 0 if its script names none.
+	Format saveformat.Number
 
 	Node   Stmt
 	Remark string // the message of the warning about a probable typing mistake, or ""

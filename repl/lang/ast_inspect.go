@@ -162,7 +162,7 @@ type (
 		// Names has the labels of SITES, or the names that NODES has in place of a number.
 		Names nodename.Table
 	}
-	// Reset is RESET. IsFormat4 means that it keeps no invariant, as in a saved run of format 4 or older.
+	// Reset is RESET. IsFormat4 means that it keeps no invariant. Only saved runs of formats 5 and 6 have that option.
 	Reset struct{ IsFormat4 bool }
 	// Split is SPLIT key [ON node].
 	Split struct {

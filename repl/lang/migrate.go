@@ -2,85 +2,26 @@ package lang
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"conclave/engine/errcode"
+	"conclave/repl/lang/saveformat"
 	"conclave/sql/parse"
 	"conclave/util/text/kvtext"
 	"conclave/util/text/lazy"
 )
 
-// A saved run is stored data. The Migrator alone adapts it to the running version, by rewriting its text as it is
-// loaded. Each line keeps its number. First the steps in formatSteps bring a line to the current format. Then two
-// rules apply to every format, because features and reports grow without a change of format:
+// A saved run is stored data. As it is loaded, the Migrator rewrites the lines that today's parser would read
+// differently, and each line keeps its number. What a statement did differently under an old format is not rewritten:
+// see package saveformat. Two more rules apply to every format, because features and reports grow without a change
+// of format:
 //
 //	TRACE => ROWS 833                   TRACE => OK
 //	SELECT gcd(4, 6) => ERROR SYNTAX    SELECT omitted() => ERROR SYNTAX; SAY Refused when ...
 //
-// Any other result that has changed is a difference, which the replay reports.
-
-// formatSteps[n] rewrites a line of format n as one of format n+1. To change the format, append a step.
-var formatSteps = [...]func(line string) string{
-	0: quoteWords,
-	1: markRefusedSetting,
-	2: markImport("LEGACY"),
-	3: markImport("FORMAT3"),
-	4: func(line string) string { return markFormat4Table(markFormat4Reset(line)) },
-	5: markImport("FORMAT5"),
-}
-
-// saveFormat is the format that SAVE writes.
-const saveFormat = len(formatSteps)
-
-// SaveHeader returns the comment with which SAVE begins a script. store names the external store of the run, or is "".
-func SaveHeader(store string) string {
-	if store != "" {
-		store = " on " + store
-	}
-	return fmt.Sprintf("# A saved conclave run%s: each statement with its result. Format %d.", store, saveFormat)
-}
-
-// format0Header is the header of format 0. Any other header without a number is one of format 1.
-const format0Header = "# A run of conclave, saved: each statement with what it answered."
-
-var saveHeader = lazy.Regexp(
-	`^# A (?:saved conclave run(?: on .+)?|run of conclave(?: on .+)?, saved): each statement (?:with|and) ` +
-		`(?:.*\bFormat (\d+))?`)
-
-// formatOf returns the format that line names, if it is a header of SAVE.
-func formatOf(line string) (format int, isHeader bool) {
-	line = strings.Trim(line, bom+" \t\r\n")
-	if !strings.HasPrefix(line, "# A ") {
-		return 0, false
-	}
-	match := saveHeader().FindStringSubmatch(line)
-	switch {
-	case match == nil:
-		return 0, false
-	case line == format0Header:
-		return 0, true
-	case match[1] == "":
-		return 1, true
-	}
-	format, _ = strconv.Atoi(match[1]) // a number that is too large gives the largest int
-	return format, true
-}
-
-// readHeader notes whether line, which precedes the first statement, is a header of SAVE. It returns an error if
-// the format is unknown.
-func (p *Parser) readHeader(line string, lineNo int) *Error {
-	format, isHeader := formatOf(line)
-	if format > saveFormat {
-		return &Error{Pos: Pos{lineNo, 1}, Code: errcode.Unsupported, Message: fmt.Sprintf(
-			"this run was saved in format %d, but this version reads formats up to %d: "+
-				"open it with a newer conclave", format, saveFormat)}
-	}
-	p.isSaved = p.isSaved || isHeader
-	return nil
-}
+// Any other result that has changed is a difference, which the replay reports. The header stays as it is, so each
+// rewrite must leave its own result unchanged.
 
 // reduceToFirstError makes a line of a saved run that does not parse one difference: of the statements from index
 // first on, only the first invalid one remains.
@@ -158,22 +99,28 @@ func (m *Migrator) migrate(line *string) {
 	}
 	if format, isHeader := formatOf(*line); isHeader && !m.parser.hasStatement {
 		m.format = format
-		if format <= saveFormat {
-			*line = SaveHeader("")
-		}
 	} else if m.parser.isSaved {
-		for _, step := range formatSteps[m.format:] {
-			*line = step(*line)
-		}
-		if m.format <= 2 {
-			*line = m.skipBacklog(*line)
-		}
+		*line = m.respell(*line)
 	}
 	m.parser.keepsWholeLine = true
 	stmts, _ := m.parser.Line(nil, *line, m.lineNo)
 	if m.parser.isSaved {
 		m.adapt(line, slices.DeleteFunc(stmts, func(st Statement) bool { return st.Pos.Line != m.lineNo }))
 	}
+}
+
+// respell returns a line of the file's format in today's spelling.
+func (m *Migrator) respell(line string) string {
+	if m.format == 0 {
+		line = quoteWords(line)
+	}
+	if m.format <= 1 {
+		line = markRefusedSetting(line)
+	}
+	if m.format <= 2 {
+		line = m.skipBacklog(line)
+	}
+	return line
 }
 
 // adapt applies the rules for every format to a line with the given statements. SAVE writes one statement on a
@@ -195,7 +142,7 @@ func (m *Migrator) adapt(line *string, stmts []Statement) {
 	switch {
 	case isFinalResult:
 		waiter, isWaiting := m.waiting[session]
-		if isRawImport(waiter.Node) {
+		if isRawImport(waiter.Statement) {
 			m.held[waiter.index] = markRefusedImport(m.held[waiter.index], expected)
 		} else if isWaiting && refusal != "" {
 			m.held[waiter.index] = standInLine(waiter.Statement, m.held[waiter.index])
@@ -209,12 +156,12 @@ func (m *Migrator) adapt(line *string, stmts []Statement) {
 		*line = failingInsert(*line)
 	case refusal != "" && needsStandIn(st.Node, refusal):
 		*line = standInLine(st, *line)
-	case expected == Expectation(WordWaiting) && (TreeOf(st.Node) != nil || isRawImport(st.Node)):
+	case expected == Expectation(WordWaiting) && (TreeOf(st.Node) != nil || isRawImport(st)):
 		if m.waiting == nil {
 			m.waiting = map[string]waitingStatement{}
 		}
 		m.waiting[session] = waitingStatement{st, len(m.held) - 1}
-	case isRawImport(st.Node):
+	case isRawImport(st):
 		*line = markRefusedImport(*line, expected)
 	case m.format == 1 && expected == Expectation(WordOK) && strings.Contains(*line, " DEFAULT current_setting("):
 		m.hasSettingDefault = true
@@ -302,31 +249,22 @@ func markRefusedSetting(line string) string {
 // savedImport matches an IMPORT up to the name of its file, and then the rest.
 var savedImport = lazy.Regexp(`^((?:\S+: )?IMPORT (?:"(?:\\.|[^"\\])*"|\S+))( .*)?$`)
 
-// importAttachment matches an IMPORT of a file that SAVE has put next to the script.
-var importAttachment = lazy.Regexp(`IMPORT import-[0-9a-f]{16}\.[ct]sv$`)
+// importAttachment matches the name of a file that SAVE has put next to the script.
+var importAttachment = lazy.Regexp(`^import-[0-9a-f]{16}\.[ct]sv$`)
 
-// markImport returns a step that adds an option to an IMPORT with its file in the line, or in an attachment. Up to
-// format 5 that is the raw file, which package oldimport reads by the rules that the option selects.
-func markImport(option string) func(line string) string {
-	return func(line string) string { return addImportOption(line, option) }
+// HasRawFile reports whether SAVE, under the given format, has stored the file of st as the user gave it: in the line,
+// or in an attachment. It is no part of the supported API.
+func HasRawFile(st Import, format saveformat.Number) bool {
+	if !format.Has(saveformat.ImportOfFormat5) || st.IsCanonical {
+		return false
+	}
+	return st.HasData || importAttachment().MatchString(st.File)
 }
 
-func addImportOption(line, option string) string {
-	match := savedImport().FindStringSubmatch(line)
-	if match == nil {
-		return line
-	}
-	head, rest := match[1], match[2]
-	if !strings.Contains(rest, " DATA ") && !importAttachment().MatchString(head) {
-		return line
-	}
-	return head + " " + option + rest
-}
-
-// isRawImport reports whether st is an IMPORT INTO of format 5 or older that would read its file.
-func isRawImport(st Stmt) bool {
-	file, _ := st.(Import)
-	return file.IsFormat5 && file.Table != "" && file.Refusal == ""
+// isRawImport reports whether st is an IMPORT INTO that would read a raw file.
+func isRawImport(st Statement) bool {
+	file, _ := st.Node.(Import)
+	return file.Table != "" && file.Refusal == "" && HasRawFile(file, st.Format)
 }
 
 // markRefusedImport adds REFUSED to the line of a raw IMPORT if its expected error means that its file was refused.
@@ -335,22 +273,9 @@ func markRefusedImport(line string, expected Expectation) string {
 	code, _ := expected.(ExpectError)
 	switch code {
 	case errcode.Syntax, errcode.Unsupported, errcode.NoSuchTable, errcode.NoSuchColumn:
-		return addImportOption(line, "REFUSED "+string(code))
+		return savedImport().ReplaceAllString(line, "$1 REFUSED "+string(code)+"$2")
 	}
 	return line
-}
-
-var savedReset = lazy.Regexp(`^((?:\S+: )?RESET)(\s*(?:=>.*)?)$`)
-
-// markFormat4Reset adds FORMAT4 to a RESET, which dropped every invariant up to format 4.
-func markFormat4Reset(line string) string { return savedReset().ReplaceAllString(line, "$1 FORMAT4$2") }
-
-var savedColumnTable = lazy.Regexp(`^((?:\S+: |AFTER \S+ )*CREATE .* LAYOUT COLUMNS)(\s*(?:;|=> .*)?)$`)
-
-// markFormat4Table adds FORMAT4 to a CREATE TABLE with LAYOUT COLUMNS. Up to format 4, a write of one column could
-// create a row without the columns of its primary key.
-func markFormat4Table(line string) string {
-	return savedColumnTable().ReplaceAllString(line, "$1 FORMAT4$2")
 }
 
 // savedWhen matches a WHEN up to its prefix, the name of the service within that, and the next keyword.

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"conclave/repl/lang/saveformat"
 )
 
 const format1Header = "# A saved conclave run: each statement with its result."
@@ -26,12 +28,12 @@ func TestMigrate(t *testing.T) {
 		{format1Header, "WHEN s PREFIX o DO PUT a 1\nWHEN s OFF\na: AFTER 1s WHEN s PREFIX \"o p\" DO PUT a 1",
 			"WHEN s PREFIX o DO PUT a 1\nWHEN s OFF\na: AFTER 1s WHEN s PREFIX \"o p\" FROM NOW DO PUT a 1"},
 		{format1Header + " Format 5.", "a: IMPORT f INTO t DATA x => WAITING\na: EXPECT ERROR NO_SUCH_TABLE",
-			"a: IMPORT f REFUSED NO_SUCH_TABLE FORMAT5 INTO t DATA x => WAITING\na: EXPECT ERROR NO_SUCH_TABLE"},
+			"a: IMPORT f REFUSED NO_SUCH_TABLE INTO t DATA x => WAITING\na: EXPECT ERROR NO_SUCH_TABLE"},
 		{format1Header + " Format 4.", "IMPORT f INTO t LEGACY DATA x => ERROR OUTCOME_UNKNOWN\nIMPORT g INTO t => 1",
-			"IMPORT f FORMAT5 INTO t LEGACY DATA x => ERROR OUTCOME_UNKNOWN\nIMPORT g INTO t => 1"},
+			"IMPORT f INTO t LEGACY DATA x => ERROR OUTCOME_UNKNOWN\nIMPORT g INTO t => 1"},
 		{format0Header, "SCAN for => a\u00a0b=1\nSAY a\u00a0b", "SCAN \"for\" => \"a\u00a0b\"=1\nSAY a\u00a0b"},
 	} {
-		want := SaveHeader("") + "\n" + c.want
+		want := c.header + "\n" + c.want
 		if got := Migrate(c.header + "\n" + c.script); got != want {
 			t.Errorf("got\n%s\nwant\n%s", got, want)
 		}
@@ -53,6 +55,31 @@ func TestMigratorHoldsLinesOnlyDuringWait(t *testing.T) {
 	}
 	if want := []int{1, 0, 0, 3, 1}; !slices.Equal(counts, want) {
 		t.Errorf("the numbers of ready lines are %v, want %v", counts, want)
+	}
+}
+
+func TestStatementsHaveTheirFormat(t *testing.T) {
+	for script, want := range map[string][]saveformat.Number{
+		"GET a\n" + format1Header + "\nGET a":                                       {0, 0},
+		format0Header + "\nGET a":                                                   {1},
+		format1Header + " Format 4.\nGET a => 1":                                    {4, 4},
+		WithoutHeader("\n" + format1Header + " Format 4.\nGET a"):                   {4},
+		SaveHeader("") + "\nGET a\n" + RulesComment(4) + "\r\nGET a":                {saveformat.Latest, 4},
+		"GET a\n" + RulesComment(6) + "\nGET a\n# Rules of format 5 differ.\nGET a": {0, 6, 6},
+	} {
+		stmts, _ := ParseFile("a.kv", []byte(script))
+		var got []saveformat.Number
+		for _, st := range stmts {
+			got = append(got, st.Format)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s\nhas the formats %v, want %v", script, got, want)
+		}
+	}
+	typed := Parser{Typed: true}
+	typed.Line(nil, RulesComment(4), 1)
+	if stmts, _ := typed.Line(nil, "GET a", 2); stmts[0].Format != 0 {
+		t.Errorf("a typed statement has format %d", stmts[0].Format)
 	}
 }
 

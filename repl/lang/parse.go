@@ -9,6 +9,7 @@ import (
 
 	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang/notation"
+	"conclave/repl/lang/saveformat"
 	"conclave/util/text/kvtext"
 	"conclave/util/text/textfile"
 )
@@ -115,6 +116,8 @@ type Parser struct {
 	correctionDepth int // the number of corrections that the text has had; see reparse
 	bodyEnd         int // see ParserStatus
 	names           namesInForce
+	// format is the Format of the next statements.
+	format saveformat.Number
 
 	isFile          bool // ParseFile is parsing
 	mayContinue     bool // Line is parsing
@@ -145,11 +148,9 @@ func (p *Parser) parseText(out []Statement, line string, lineNo int) ([]Statemen
 	if size := cap(p.toks); size == 0 || size > maxRetainedTokens {
 		p.toks = make([]token, 0, 8)
 	}
-	if !p.hasStatement {
-		if e := p.readHeader(line, lineNo); e != nil {
-			p.lex = lexer{}
-			return append(out, Statement{Pos: e.Pos, Node: Invalid{e}}), []*Error{e}
-		}
+	if e := p.readFormat(line, lineNo); e != nil {
+		p.lex = lexer{}
+		return append(out, Statement{Pos: e.Pos, Node: Invalid{e}}), []*Error{e}
 	}
 	p.lex = lexer{src: line, pos: Pos{Line: lineNo, Col: 1}, atStmtStart: true}
 	p.lex.mayContinue, p.lex.postgres = p.mayContinue, p.postgres
@@ -351,6 +352,7 @@ func (p *Parser) add(toks, expected []token) {
 // parse parses the tokens of one statement or, if arrow is set, of an expectation.
 func (p *Parser) parse(at Pos, toks []token, arrow bool) {
 	st := Statement{Pos: at, Session: p.session, Arrow: arrow, IsSaved: p.isSaved, names: p.names.current}
+	st.Format = p.format
 	st.IsOfLesson = p.isSaved && hasLessonComment(p.lex.src)
 	if !arrow {
 		st.canonical = canonicalSource(p.lex.src[p.lex.stmtStart:], toks)

@@ -28,6 +28,8 @@ type (
 		Off          bool
 		Resume       bool
 		FromNow      bool
+		// IsDurable makes the statement run as in a data folder. SAVE writes this option, and HELP does not show it.
+		IsDurable bool
 	}
 	Whens struct{} // WHENS
 	// KillClient is KILL session.
@@ -85,6 +87,8 @@ func (s When) read(c *cursor) Stmt {
 	if s.FromNow {
 		c.require("NOW")
 	}
+	// An error must not offer this option, as it would after a call of accept that fails.
+	s.IsDurable = fold(c.peek().text, "DURABLE") && c.accept("DURABLE")
 	c.require("DO")
 	s.Do = c.writes(true)
 	if c.accept("ELSE") {
@@ -101,6 +105,7 @@ func (s When) write(w *writer) {
 	w.emit(s.Name, "PREFIX", quoteInStatement(s.Prefix))
 	w.emitIf(s.Resume, kw("RESUME"))
 	w.emitIf(s.FromNow, kw("FROM"), kw("NOW"))
+	w.emitIf(s.IsDurable, kw("DURABLE"))
 	w.emit("DO", s.Do.String())
 	w.emitIf(s.Else != nil, kw("ELSE"), s.Else)
 }

@@ -118,6 +118,7 @@ func (s *Sessions) replayEntry(i int, last bool) {
 	traits := s.journal.Traits(i)
 	e := s.journal.Entry(i)
 	s.runningEntry, s.interrupt.stopPoll = i, e.FirstPoll
+	s.format = e.Statement.Format
 	defer s.clients.restoreMissing(e.Missing)
 	switch {
 	// A user interface ran this AUTO, STEP or RUN. StopAt repeats the user's interruptions.

@@ -10,6 +10,7 @@ import (
 	"conclave/engine/protocol/nodename"
 	"conclave/engine/tooling"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/lang/warning"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
@@ -173,8 +174,9 @@ func clusterLatency(st lang.Cluster) *settings.Latency {
 // handleReset recreates the cluster with the same topology, and with the invariants that hold on it.
 func handleReset(s *Sessions, call *callState, st lang.Reset) *Error {
 	before := s.declared()
+	dropsInvariants := st.IsFormat4 || s.format.Has(saveformat.ResetDropsInvariants)
 	restart := func(next journal.Base) *Error {
-		if st.IsFormat4 {
+		if dropsInvariants {
 			next.Invariants = nil
 		}
 		return s.restart(call, next)
@@ -193,7 +195,7 @@ func handleReset(s *Sessions, call *callState, st lang.Reset) *Error {
 		return err
 	}
 	reason := "it does not hold on the new cluster"
-	if st.IsFormat4 {
+	if dropsInvariants {
 		reason = "this run was saved in an older format"
 	} else if s.settings.History == settings.KeepNone {
 		reason = "history is off"

@@ -154,6 +154,7 @@ func (s *Sessions) recoverCaches() {
 	s.cluster.EachValue(func(key, value string) {
 		keys++
 		s.catalog.RecoverValue(key, value)
+		s.jobs.RecoverKey(key)
 		if strings.HasPrefix(key, saga.Key("")) {
 			sagas = append(sagas, engine.Pair{Key: key, Value: value})
 			if record, _ := saga.Parse(value); !record.State.Over() {

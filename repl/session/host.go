@@ -4,6 +4,7 @@ import (
 	"conclave/engine"
 	"conclave/repl/diagnosis"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/background"
 	"conclave/repl/session/internal/keyguard"
@@ -42,6 +43,7 @@ func (h *host) Ring(due bool) {
 
 func (h *host) Settle(ticket Ticket) bool      { return h.sessions().settle(ticket) }
 func (h *host) RecordStop(completed bool) bool { return h.sessions().recordStop(completed) }
+func (h *host) Format() saveformat.Number      { return h.format }
 func (h *host) SetAlarm()                      { h.sessions().setAlarm() }
 func (h *host) Settings() settings.Settings    { return h.sessions().effectiveSettings() }
 func (h *host) Explainer() *diagnosis.World    { return h.sessions().explainer() }

@@ -4,6 +4,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/operation"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/keyguard"
 	"conclave/sql/builtin"
@@ -22,7 +23,9 @@ func (s *Sessions) keyGuard(c *client) keyguard.Guard {
 // keyGuardWith returns the guard of writes in txn, which may be nil. It sets the dialect of env.
 func (s *Sessions) keyGuardWith(env *builtin.Env, txn Txn) keyguard.Guard {
 	env.Postgres = s.isPostgres()
-	return keyguard.Guard{Catalog: s.catalog, Store: s.store, Cluster: s.cluster, Txn: txn, Env: env, Now: s.sqlNow()}
+	return keyguard.Guard{
+		Catalog: s.catalog, Store: s.store, Cluster: s.cluster, Txn: txn, Env: env, Now: s.sqlNow(), Format: s.format,
+	}
 }
 
 // admitKeyOps refuses the operations of a key-value statement if one of them could damage a table. Otherwise it
@@ -53,6 +56,9 @@ func (h *host) CheckCommit(t *catalog.Txn, committing []*catalog.Txn) error {
 	}
 	return h.KeyGuard(nil).CheckCommit(t, committing)
 }
+
+// AllowsTakenPrefix implements catalog.KeyChecker.
+func (h *host) AllowsTakenPrefix() bool { return h.format.Has(saveformat.UncheckedCommits) }
 
 // submitAuto starts an operation in a transaction of its own. The catalog must approve the commit of a write.
 func (s *Sessions) submitAuto(o engine.TxnOptions, op engine.Op) Ticket {

@@ -277,7 +277,7 @@ func savedLoad(st lang.Statement, input *journal.LoadInput) (script []lang.State
 		saved.HasFor, saved.For = true, lang.D(input.InterruptedAt)
 	}
 	for _, after := range input.Afters {
-		script = append(script, lang.Statement{Session: st.Session, Node: after})
+		script = append(script, lang.Statement{Session: st.Session, Format: st.Format, Node: after})
 	}
-	return append(script, lang.Statement{Session: st.Session, Node: saved})
+	return append(script, lang.Statement{Session: st.Session, Format: st.Format, Node: saved})
 }

@@ -41,10 +41,13 @@ func (s *Sessions) Entered() int { return s.journal.Len() }
 
 // record appends a statement with the given canonical text to the journal, and returns its index
 // and ID. The index is -1 if the statement is not journaled. BACK never is: the journal reads as if
-// neither it nor the undone statements had run.
+// neither it nor the undone statements had run. The statement's format applies from here on, and its entry keeps it.
 func (s *Sessions) record(e *journal.Entry, text string, c *client) (entry int, id uint64) {
 	if s.replaying {
 		return s.runningEntry, s.journal.ID(s.runningEntry)
+	}
+	if !e.Steered {
+		s.useFormatOf(&e.Statement, e.At)
 	}
 	if _, is := e.Statement.Node.(lang.Back); is {
 		return -1, 0
@@ -58,6 +61,7 @@ func (s *Sessions) record(e *journal.Entry, text string, c *client) (entry int, 
 	s.lastEntryID++
 	e.ID, e.Named, e.Sourced = s.lastEntryID, e.Statement.Session != "", s.script.depth > 0
 	e.Statement.Session, e.Names = c.Name, s.names()
+	e.Statement.Format = s.format
 	s.journal.Append(e, text)
 	return s.journal.Len() - 1, e.ID
 }

@@ -36,8 +36,10 @@ func (t Tooling) Sandbox(options SandboxOptions, run func()) (late []Result) {
 		parameters[c.Name] = c.conn.Parameters()
 	}
 	s.script.setupInvariants = s.invariants
+	hasFormat4Table := s.catalog.HasFormat4Table
 	s.script.sandboxed = true
 	run()
+	s.catalog.HasFormat4Table = hasFormat4Table
 	s.script.sandboxed = false
 	s.quit = false
 	s.play = playState{}

@@ -7,11 +7,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"conclave/engine"
 	"conclave/engine/errcode"
 	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/settings"
@@ -69,12 +71,41 @@ func (s *Sessions) savedScript() (*scriptWriter, *Error) {
 	err := w.writeScript()
 	// Expanding an IMPORT into other statements can change the run. If it has, write the script
 	// again with the imported data inline.
-	mustMatch := err == nil && w.hasExpanded && !w.wasInterrupted
-	if mustMatch && progressOf(w.scratch.cluster) != progressOf(s.cluster) {
+	if err == nil && w.hasExpanded && w.hasDiverged() {
 		w = &scriptWriter{names: s.names(), source: s, prefersData: true}
 		err = w.writeScript()
 	}
+	if err == nil && w.hasDiverged() {
+		w.notes = append(w.notes, describeDivergence(progressOf(w.scratch.cluster), progressOf(s.cluster)))
+	}
 	return w, err
+}
+
+// hasDiverged reports whether the script has ended at another point than the run. An interrupted run is
+// expected to, and has a note of its own.
+func (w *scriptWriter) hasDiverged() bool {
+	if w.source.external != nil || w.wasInterrupted {
+		return false
+	}
+	return progressOf(w.scratch.cluster) != progressOf(w.source.cluster)
+}
+
+// describeDivergence returns the note on a script whose replay has ended at another point than the run.
+func describeDivergence(replay, run progress) string {
+	var differences []string
+	if replay.lastTS != run.lastTS {
+		differences = append(differences, fmt.Sprintf("its last timestamp is @%d, not @%d", replay.lastTS, run.lastTS))
+	}
+	if replay.events != run.events {
+		differences = append(differences, fmt.Sprintf("it runs %s, not %s",
+			phrase.Count(int(replay.events), "event"), phrase.Number(int(run.events))))
+	}
+	if replay.now != run.now {
+		differences = append(differences, fmt.Sprintf("it ends at %s, not at %s",
+			time.Duration(replay.now), time.Duration(run.now)))
+	}
+	return "the script does not repeat the run exactly (" + strings.Join(differences, "; ") +
+		"): check its results, which can differ from those you saw"
 }
 
 // progress is how far a simulated cluster has run. A statement that leaves it unchanged has run no
@@ -102,6 +133,9 @@ type scriptWriter struct {
 	numBusy    int // the statements that are omitted because their session was waiting
 	notes      []string
 	workStart  int // the offset in text after the preamble and an exercise's set-up, or 0
+	// format is that of the latest lang.RulesComment in text, and workFormat that of the latest before workStart. Each
+	// is 0 if there is none.
+	format, workFormat saveformat.Number
 
 	attachments    []attachment
 	hasExpanded    bool // an IMPORT was written as other statements
@@ -154,7 +188,7 @@ func (w *scriptWriter) writeEntries(first, end int) *Error {
 	firstOwn := max(first, w.source.setupEntries())
 	for i := first; i < end && !w.source.cancelled(); i++ {
 		if i == firstOwn {
-			w.workStart = w.text.Len()
+			w.workStart, w.workFormat = w.text.Len(), w.format
 			// A rubric can ask for the statement IMPORT, and SCORE grades this script.
 			w.prefersData = w.prefersData || w.source.practiceAt(-1) != nil
 		}
@@ -285,10 +319,8 @@ func (w *scriptWriter) equivalent(e *journal.Entry) []lang.Statement {
 	if _, is := st.Node.(lang.Import); is && !e.IsCutShort() {
 		return w.importEquivalent(e, st)
 	}
-	// In a data folder, the WHEN of a new service has run a transaction. In memory, it needs RESUME for that.
-	if when, is := st.Node.(lang.When); is && w.source.dir != nil && !when.Off && !when.FromNow {
-		when.Resume = when.Resume || w.scratch.jobs.LacksOffset(when.Name)
-		st.Node = when
+	if w.source.dir != nil {
+		st.Node = asInDataFolder(st.Node)
 	}
 	if load, is := st.Node.(lang.Load); is {
 		// It fails again, and like any statement it lets the services take their next step.
@@ -301,6 +333,19 @@ func (w *scriptWriter) equivalent(e *journal.Entry) []lang.Statement {
 		return []lang.Statement{st}
 	}
 	return w.interruptedEquivalent(e)
+}
+
+// asInDataFolder returns a statement that runs in memory as st does in a data folder, where a WHEN may run a transaction.
+func asInDataFolder(st lang.Stmt) lang.Stmt {
+	switch st := st.(type) {
+	case lang.When:
+		st.IsDurable = !st.Off && !st.Resume
+		return st
+	case lang.After:
+		st.Then = asInDataFolder(st.Then)
+		return st
+	}
+	return st
 }
 
 // interruptedEquivalent returns statements that approximate the part of an entry that ran.
@@ -378,6 +423,10 @@ func isOnlyBusy(results []Result) bool {
 // write appends a statement, and an expectation for each of its results.
 func (w *scriptWriter) write(st lang.Statement, results []Result) {
 	results = slices.DeleteFunc(results, func(r Result) bool { return isBackground(&r) })
+	if st.Format != 0 && st.Format != cmp.Or(w.format, saveformat.Latest) {
+		w.format = st.Format
+		w.line(lang.RulesComment(w.format))
+	}
 	st = w.detachData(st)
 	text := lang.CanonicalFor(st.Node, w.names)
 	if st.Session != "" {

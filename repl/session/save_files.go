@@ -1,10 +1,12 @@
 package session
 
 import (
+	"cmp"
 	"maps"
 	"strings"
 
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/session/internal/errs"
 )
 
@@ -20,7 +22,7 @@ func (t Tooling) SavedFiles(name string) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return w.files(name, 0), nil
+	return w.files(name), nil
 }
 
 // SavedWork is like SavedFiles, but leaves out the set-up of an exercise, which a later version of
@@ -37,7 +39,7 @@ func (t Tooling) SavedWork(name string) (map[string]string, error) {
 	isExercise := s.practiceAt(-1) != nil
 	switch hasStatements := w.text.Len() > w.workStart && w.workStart > 0; {
 	case isExercise && hasStatements:
-		files = w.files(name, w.workStart)
+		files = w.workFiles(name)
 	case !isExercise && (hasStatements || s.origin.entryID != 0):
 		if files, err = s.withEarlierClusters(w, name); err != nil {
 			return nil, err
@@ -62,7 +64,7 @@ func (s *Sessions) withEarlierClusters(current *scriptWriter, name string) (map[
 	end := s.journal.IndexAfter(s.origin.entryID)
 	// A journal with a Base has lost its start, and with it the settings of its first cluster.
 	if end <= 1 || s.journal.Base != nil {
-		return current.files(name, 0), nil
+		return current.files(name), nil
 	}
 	if s.earlierWork.originID != s.origin.entryID {
 		scratch, err := New(s.scratchConfig())
@@ -80,11 +82,11 @@ func (s *Sessions) withEarlierClusters(current *scriptWriter, name string) (map[
 		s.earlierWork = earlierWork{originID: s.origin.entryID, script: w}
 	}
 	if s.earlierWork.script == nil {
-		return current.files(name, 0), nil
+		return current.files(name), nil
 	}
-	files := s.earlierWork.script.files(name, 0)
+	files := s.earlierWork.script.files(name)
 	if hasStatements := current.workStart > 0; hasStatements {
-		later := current.files(name, current.workStart)
+		later := current.workFiles(name)
 		later[name] = files[name] + later[name]
 		maps.Copy(files, later)
 	}
@@ -118,9 +120,19 @@ func (s *Sessions) allowInterrupt() (restore func()) {
 	return func() { s.interrupt.setRunning(false) }
 }
 
-// files returns the script from an offset on, under the given name, and the files that it imports.
-func (w *scriptWriter) files(name string, from int) map[string]string {
-	script := strings.TrimSuffix(w.text.String()[from:], disarmComment+"\nKILL CLEAR\n")
+// files returns the script, under the given name, and the files that it imports.
+func (w *scriptWriter) files(name string) map[string]string {
+	return w.filesWith(name, w.text.String())
+}
+
+// workFiles is files for the part of the script from workStart on. That has no header, so a comment names its format.
+func (w *scriptWriter) workFiles(name string) map[string]string {
+	rules := lang.RulesComment(cmp.Or(w.workFormat, saveformat.Latest))
+	return w.filesWith(name, rules+"\n"+w.text.String()[w.workStart:])
+}
+
+func (w *scriptWriter) filesWith(name, script string) map[string]string {
+	script = strings.TrimSuffix(script, disarmComment+"\nKILL CLEAR\n")
 	files := map[string]string{name: script}
 	for _, a := range w.attachments {
 		files[a.name] = a.content

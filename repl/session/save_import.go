@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/session/internal/journal"
 	"conclave/util/text/csvfile"
 )
@@ -60,6 +61,8 @@ func (w *scriptWriter) canonicalImport(e *journal.Entry) lang.Import {
 		for _, p := range e.Import.Table.Pairs {
 			lines = append(lines, csvfile.Row{Cells: []string{p.Key, p.Value}})
 		}
+		// Without the option, these rows would pass for the raw file that such a format has stored.
+		st.IsCanonical = e.Statement.Format.Has(saveformat.ImportOfFormat5)
 	} else {
 		canonical := e.Import.File.Canonical(w.importTarget(e))
 		st.Definition = canonical.Definition

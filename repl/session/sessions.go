@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/admin"
 	"conclave/repl/session/internal/background"
@@ -85,6 +86,8 @@ type state struct {
 	store   Store
 	cluster *engine.Cluster // the engine behind store, for fault injection and inspection
 	origin  origin
+	// format is the format of saved runs whose rules apply; see formats.go.
+	format saveformat.Number
 
 	// The declarations; see declarations.go.
 	settings   settings.Settings
@@ -121,6 +124,7 @@ func New(config Config) (*Sessions, error) {
 // newSessions is New without the coordinator of external participants.
 func newSessions(config Config) (*Sessions, error) {
 	s := &Sessions{config: config}
+	s.format = saveformat.Latest
 	s.plans = sqlexec.NewPlanCache()
 	s.config.Trace = cmp.Or(config.Trace, settings.Default().Trace)
 	s.settings = s.config.defaultSettings()

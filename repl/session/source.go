@@ -136,7 +136,7 @@ func (f sourcedFile) run(statements []lang.Statement) *Error {
 	}
 	numDifferences := s.script.saved.numDifferences
 	s.script.depth++
-	outer := s.sourcedAhead
+	outer, outerFormat := s.sourcedAhead, s.format
 	_, isLesson := f.caller.Result.Stmt.(lang.Lesson)
 	at := Place{File: f.path, IsLesson: isLesson || f.caller.Place.IsLesson}
 	for i, inner := range statements {
@@ -153,7 +153,7 @@ func (f sourcedFile) run(statements []lang.Statement) *Error {
 		}
 		s.run(inner, at, f.caller.emit)
 	}
-	s.sourcedAhead = outer
+	s.sourcedAhead, s.format = outer, outerFormat
 	isSaved := len(statements) > 0 && statements[0].IsSaved && !s.needsExactReplay
 	if isSaved && s.script.notRun == 0 && !s.cancelled() {
 		f.endSavedRun(numDifferences)

@@ -25,6 +25,8 @@ type KeyChecker interface {
 	// CheckCommit fails if the commit of t could damage a table, alone or with one of the undecided transactions
 	// that are committing. It reports the rows that t writes by key with WroteRowKey.
 	CheckCommit(t *Txn, committing []*Txn) error
+	// AllowsTakenPrefix reports whether a transaction may commit despite Txn.FoundPrefixTaken, as in an old saved run.
+	AllowsTakenPrefix() bool
 }
 
 // WroteKey records an operation of a key-value statement of t, if it is a write.
@@ -113,8 +115,12 @@ func (t *Txn) TablesWrittenBySQL() (names []string) {
 
 // IsNewTo reports whether another transaction has given a table this schema since t began, or may yet do so.
 func (c *Catalog) IsNewTo(t *Txn, table *schema.Table) bool {
-	isDraft := !c.Shared && !sameSchema(c.Look(t, table.Name), table)
-	return isDraft || (c.HasNewSchema(table.Name, t.beganAt) && t.last(schemaWrite, table.Name) < 0)
+	return c.IsDraft(t, table) || (c.HasNewSchema(table.Name, t.beganAt) && t.last(schemaWrite, table.Name) < 0)
+}
+
+// IsDraft reports whether one of SchemasOf is a schema that another transaction has not committed yet.
+func (c *Catalog) IsDraft(t *Txn, table *schema.Table) bool {
+	return !c.Shared && !sameSchema(c.Look(t, table.Name), table)
 }
 
 // MayMissRowDeletion reports whether another transaction has had the effect DeletesRowByKey since t began.

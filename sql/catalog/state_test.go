@@ -43,7 +43,7 @@ func TestStateCoversEveryField(t *testing.T) {
 		// The cluster's state has the descriptor, and the client's results have the outcome.
 		"table": nil, "outcomeUnknown": nil, "hasNotedEffects": nil,
 		// These follow from the statements that have run, and from their reads and commits in the history.
-		"watchers": nil, "drafts": nil, "keyWrites": nil, "AllowsKeylessRows": nil,
+		"watchers": nil, "drafts": nil, "keyWrites": nil, "HasFormat4Table": nil,
 		// These only save work.
 		"parsed": nil, "plainKeys": nil, "mayHaveInvalidRows": nil, "hasKeyWriters": nil,
 		// The model checker needs the timestamp oracle, with which these are not used.

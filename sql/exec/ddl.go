@@ -297,7 +297,7 @@ func (d *definer) createTable(typed *parse.Statement) {
 		d.claimName(st.Table)
 	default:
 		text, isFormat4 := parse.CutFormat4(st.Text)
-		d.Catalog.AllowsKeylessRows = d.Catalog.AllowsKeylessRows || isFormat4
+		d.Catalog.HasFormat4Table = d.Catalog.HasFormat4Table || isFormat4
 		d.edits = append(d.edits, &edit{name: name, after: t, text: text})
 		d.report("table", name, "created")
 	}

@@ -210,8 +210,8 @@ func (p *parser) table(st *Statement) {
 	}
 }
 
-// CutFormat4 returns the text of a CREATE TABLE without the option FORMAT4, and whether it had that. The migration
-// of a saved run adds the option, which must not become part of the table's descriptor.
+// CutFormat4 returns the text of a CREATE TABLE without the option FORMAT4, and whether it had that. Saved runs of
+// formats 5 and 6 can have the option, which must not become part of the table's descriptor.
 func CutFormat4(text string) (rest string, found bool) { return strings.CutSuffix(text, " FORMAT4") }
 
 // namesColumnsOnly reports whether the (a, b) AS of CREATE TABLE ... AS is next.

@@ -2,9 +2,10 @@
 //
 // Everything is in the fragment, which a browser does not send to the host:
 //
-//	#run=dash+talk.kv&file=talk.kv:eJwLCA1RSFQw5AIACNQB1g
+//	#run=dash+talk.kv&format=7&file=talk.kv:eJwLCA1RSFQw5AIACNQB1g
 //
-// run is the command line, with + between its percent-encoded arguments. Each file is a
+// run is the command line, with + between its percent-encoded arguments. format names the rules
+// under which the files are run and imported; see package saveformat. Each file is a
 // percent-encoded name, a colon, and the contents: compressed with zlib, whose checksum reveals a
 // damaged link, and encoded as base64url without padding. ../page/link.js reads this format.
 package link
@@ -24,6 +25,7 @@ import (
 	"conclave/repl/command"
 	"conclave/repl/grade"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/session"
 	"conclave/util/osfile/paths"
 	"conclave/util/text/lazy"
@@ -102,7 +104,7 @@ func run(o *repl.Options, site string, paths []string) int {
 			return fail(o, err)
 		}
 	}
-	link := site + "#run=" + line
+	link := fmt.Sprintf("%s#run=%s&format=%d", site, line, saveformat.Latest)
 	for _, f := range files {
 		link += "&file=" + escape(f.name) + ":" + pack(f.text)
 	}

@@ -1,10 +1,23 @@
 package link
 
 import (
+	"fmt"
 	"os"
 	"strings"
 	"testing"
+
+	"conclave/repl/lang/saveformat"
 )
+
+func TestPageHasLatestFormat(t *testing.T) {
+	script, err := os.ReadFile("../page/link.js")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := fmt.Sprintf("export const latestFormat = %d;", saveformat.Latest); !strings.Contains(string(script), want) {
+		t.Errorf("link.js lacks %s", want)
+	}
+}
 
 func TestReadFiles(t *testing.T) {
 	t.Chdir(t.TempDir())

@@ -5,7 +5,11 @@ const maxBytes = 1_000_000;
 /** The limit on the command line, which must fit into the 8 KB that Go reserves for it. */
 const maxCommandBytes = 2000;
 
+/** The format of new links, which is saveformat.Latest in Go. */
+export const latestFormat = 7;
+
 const damaged = "This link is damaged. It may have been cut off: ask for it again.";
+const tooNew = "This link needs a newer version of this site.";
 const tooLarge = "This link contains more than 1 MB, which is the limit.";
 
 // What mail and Markdown do to a link: they escape its ampersands, break its line, and take the
@@ -30,6 +34,8 @@ export async function decodeLink(fragment) {
     const [, name, packed] = /^([^:]+):(.+)$/.exec(value) ?? /^(.+)%3A(.+)$/i.exec(value) ?? [];
     if (key.replace(gaps, "") === "run") {
       command = value;
+    } else if (key.replace(gaps, "") === "format") {
+      run.format = decodeFormat(value);
     } else if (key.replace(gaps, "") === "file" && name && packed) {
       const data = await repairAndInflate(packed, budget);
       budget -= data.length;
@@ -50,11 +56,12 @@ export async function decodeLink(fragment) {
  * Returns the fragment for a run, without the #.
  * @param {Run} run
  */
-export async function encodeLink({ args, files }) {
+export async function encodeLink({ args, files, format }) {
   if (new Blob([...files.values()]).size > maxBytes) {
     throw new Error("This session has more than 1 MB, which is too much for a link. Use SAVE.");
   }
   let fragment = "run=" + args.map(encodeURIComponent).join("+");
+  if (format) fragment += `&format=${format}`;
   for (const [name, data] of files) {
     const stream = new Blob([data]).stream().pipeThrough(new CompressionStream("deflate"));
     const packed = new Uint8Array(await new Response(stream).arrayBuffer());
@@ -105,6 +112,14 @@ function decodeCommand(command, fileNames) {
     const file = fileNames.find((name) => bare(folder + name) === bare(word));
     return file ? folder + file : word;
   });
+}
+
+/** @param {string} value */
+function decodeFormat(value) {
+  const digits = value.replace(gaps, "").replace(trailingPunctuation, "");
+  if (!/^[1-9]\d*$/.test(digits)) throw new Error(damaged);
+  if (Number(digits) > latestFormat) throw new Error(tooNew);
+  return Number(digits);
 }
 
 /**

@@ -5,7 +5,7 @@ import { button, element, mayFocus, messageOf, onPress, part } from "./dom.js";
 import { allowDownloads, download, offerDownload } from "./downloads.js";
 import { findEarlierWork } from "./earlier.js";
 import { showExercise } from "./exercise.js";
-import { decodeLink, encodeLink, splitStep } from "./link.js";
+import { decodeLink, encodeLink, latestFormat, splitStep } from "./link.js";
 import { connectMenu, exerciseLink, finishedLessons, offerNextLesson } from "./menu.js";
 import { copy, dismiss, notify } from "./notices.js";
 import { connectPanel, resetPanel, showView } from "./panel.js";
@@ -103,7 +103,7 @@ async function start({ keepsPlace = false, prefersLinkedStep = false } = {}) {
     offer = offers.reload;
     if (worker === started) running.args = run.args;
     const { step: linkedStep, rest } = splitStep(run.args);
-    const withoutStep = linkedStep > 0 ? await encodeLink({ args: rest, files: run.files }) : running.fragment;
+    const withoutStep = linkedStep > 0 ? await encodeLink({ ...run, args: rest }) : running.fragment;
     const compiled = await program;
     const index = await site;
     const slot = isWelcome ? "" : slotOf(run, index);
@@ -112,11 +112,12 @@ async function start({ keepsPlace = false, prefersLinkedStep = false } = {}) {
     fragmentOfStart = withoutStep;
     started.onmessage = ({ data }) => worker === started && receive(data);
     const command = run.args.slice(run.args[0] === "resume" ? run.args.indexOf("--") + 1 : 0);
-    exercise = command.includes("--start") ? { args: command, files: run.files } : undefined;
+    exercise = command.includes("--start") ? { ...run, args: command } : undefined;
     if (slot) resetPanel(exercise ? "exercise" : "session");
     button("switch").hidden = run.args[0] === "dash"; // there is no prompt to return to
     offerNextLesson(index);
     const stored = openWork(slot, earlier);
+    const linkFiles = [...run.files.keys()];
     run.files = new Map([...encodeFiles(index.files), ...userFiles, ...run.files, ...encodeFiles(stored)]);
     const state = Object.fromEntries(["history", "history.lessons"].map((name) => [name, storage.get(name)]));
     const linkedPlace = takeLinkedPlace(run);
@@ -125,7 +126,9 @@ async function start({ keepsPlace = false, prefersLinkedStep = false } = {}) {
     const script = work && (stored["session.kv"] ?? "");
     fit();
     send({ type: "theme", isLight: prefersLight.matches });
-    send({ type: "start", program: compiled, run, size: size(), state, work: script, place, isWelcome, reducesMotion });
+    send({
+      type: "start", program: compiled, run, linkFiles, size: size(), state, work: script, place, isWelcome, reducesMotion,
+    });
     const early = typeahead;
     typeahead = undefined;
     if (early) sendInput(early);
@@ -341,11 +344,13 @@ async function copyLink() {
   if (!["dash", "lesson"].includes(running.args[0] ?? "")) return saveSession();
 
   const { step } = view.lesson;
-  const { files } = await decodeLink(running.fragment);
+  const { files, format: linkedFormat } = await decodeLink(running.fragment);
+  const hasLinkedFiles = files.size > 0;
   const args = splitStep(running.args).rest.filter((arg) => arg !== "--play");
   if (isDashboard()) args[0] = "dash";
   for (const [name, data] of userFiles) if (args.includes(name)) files.set(name, data);
-  url.hash = await encodeLink({ args: step > 0 ? [...args, "--step", `${step}`] : args, files });
+  const format = hasLinkedFiles || files.size === 0 ? linkedFormat : latestFormat;
+  url.hash = await encodeLink({ args: step > 0 ? [...args, "--step", `${step}`] : args, files, format });
   const what = step > 0 ? `link to step ${step} of this lesson` : "link to this lesson";
   return copy(url.href, what, [{ label: "Link to my statements instead", run: saveSession }]);
 }
@@ -358,7 +363,8 @@ async function copySessionLink({ files, error }) {
     const run = { args: ["resume", "session.kv"], files: new Map([...(exercise?.files ?? []), ...encodeFiles(files)]) };
     if (isDashboard()) run.args.push("--dash");
     if (exercise) run.args.push("--", ...exercise.args);
-    url.hash = await encodeLink(run);
+    // A rubric keeps the format of its link. The session's script names its own.
+    url.hash = await encodeLink({ ...run, format: exercise?.files.size ? exercise.format : latestFormat });
   }
   await copy(url.href, "link to this session");
 }

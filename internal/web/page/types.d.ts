@@ -1,8 +1,8 @@
 /** The contents of files, by name. */
 type Files = Map<string, Uint8Array<ArrayBuffer>>;
 
-/** A command line and its files, as a link carries them. */
-interface Run { args: string[]; files: Files }
+/** A command line and its files, as a link carries them. An earlier link has no format. */
+interface Run { args: string[]; files: Files; format?: number | undefined }
 
 /** The size of the terminal. With 0 columns, the program's output is not a terminal. */
 interface Size { columns: number; rows: number }
@@ -58,6 +58,7 @@ type FromLoader =
 
 type ToWorker =
   | { type: "start"; program: WebAssembly.Module; run: Run; size: Size; state: Record<string, string>;
+      linkFiles: string[]; // the names of those of the run's files that the link has brought
       work?: string; place?: string; isWelcome?: boolean; reducesMotion?: boolean }
   | { type: "action"; name: ActionName; text: string }
   | { type: "saveAs"; file: string }

@@ -154,14 +154,15 @@ function installFileSystem() {
 }
 
 /** @param {ToWorker & { type: "start" }} message */
-function start({ program, run, size, state, work, place = "", isWelcome, reducesMotion }) {
+function start({ program, run, linkFiles, size, state, work, place = "", isWelcome, reducesMotion }) {
   for (const [name, data] of run.files) files.add(name, data);
   for (const [name, text] of Object.entries(state)) files.add(stateFolder + name, encoder.encode(text));
   installFileSystem();
   keepsWork = work !== undefined;
   isExercise = run.args.includes("--start");
   if (isExercise) longestHold = 2000; // an exercise is short, unless the device is slow
-  Object.assign(globalThis, { conclave: Object.assign(conclave, size, { work, place, isWelcome, reducesMotion }) });
+  const link = JSON.stringify({ files: linkFiles, format: run.format });
+  Object.assign(globalThis, { conclave: Object.assign(conclave, size, { link, work, place, isWelcome, reducesMotion }) });
   const go = new Go();
   go.argv = ["conclave", ...run.args];
   go.env = {

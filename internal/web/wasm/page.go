@@ -3,11 +3,14 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
+	"path"
 	"syscall/js"
 
 	"conclave/repl/course/webpage"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/session"
 	"conclave/tui"
 	"conclave/util/osfile/signals"
@@ -36,11 +39,26 @@ func newPage() *webpage.Page {
 		SwitchExercise: func(name string) { leaveFor("exercise", name) },
 	}
 	_ = json.Unmarshal([]byte(worker.Get("place").String()), &page.Place) // without one, a lesson starts anew
+	page.LinkFiles, page.LinkFormat = readLink()
 	if stored := worker.Get("work"); !stored.IsUndefined() {
 		page.StoredWork = stored.String()
 		numWrites = webpage.CountWrites(page.StoredWork)
 	}
 	return page
+}
+
+// readLink returns the paths of the files that the page's link has brought, and its format.
+func readLink() (files map[string]bool, format saveformat.Number) {
+	var link struct {
+		Files  []string          `json:"files"`
+		Format saveformat.Number `json:"format"`
+	}
+	_ = json.Unmarshal([]byte(worker.Get("link").String()), &link) // the page has checked the link
+	files = map[string]bool{}
+	for _, name := range link.Files {
+		files[path.Join("/", name)] = true
+	}
+	return files, cmp.Or(link.Format, saveformat.Unnumbered)
 }
 
 // connectWorker gives the worker the functions with which it calls the program.

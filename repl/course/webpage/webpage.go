@@ -3,11 +3,13 @@
 package webpage
 
 import (
+	"path"
 	"slices"
 	"strings"
 
 	"conclave/explain/txntrace"
 	"conclave/explain/why"
+	"conclave/repl/lang/saveformat"
 )
 
 // Current is the page in which the program runs. The main function of internal/web/wasm supplies it, with
@@ -20,6 +22,10 @@ type Page struct {
 	IsWelcome bool  // the dashboard plays WelcomeTransfer
 	// ReducesMotion means that the visitor prefers no animation, so the welcome shows only its stops.
 	ReducesMotion bool
+
+	// LinkFiles has the absolute paths of the files that the page's link has brought, and LinkFormat is the link's format.
+	LinkFiles  map[string]bool
+	LinkFormat saveformat.Number
 
 	Actions chan Action // for the dashboard
 	// StoredWork is the script that the page has kept of an earlier visit, or "".
@@ -45,6 +51,14 @@ type Page struct {
 
 	// reader is nil unless the page is reading the sessions.
 	reader *reader
+}
+
+// FormatOf returns the format whose rules apply to a script or an imported file.
+func (p *Page) FormatOf(file string) saveformat.Number {
+	if p.LinkFiles[path.Join("/", file)] {
+		return p.LinkFormat
+	}
+	return saveformat.Latest
 }
 
 // Place is the student's progress in a lesson, which the page restores after a reload.

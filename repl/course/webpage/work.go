@@ -1,10 +1,12 @@
 package webpage
 
 import (
+	"cmp"
 	"strings"
 
 	"conclave/repl/lang"
 	"conclave/repl/lang/input"
+	"conclave/repl/lang/saveformat"
 )
 
 // TakeStoredWork clears p.StoredWork, the script of the user's previous visit, and returns its statements.
@@ -21,6 +23,7 @@ func (p *Page) TakeStoredWork() (stmts []lang.Statement) {
 			switch st.Node.(type) {
 			case lang.Expect, lang.Ask, lang.Pause:
 			default:
+				st.Format = cmp.Or(st.Format, saveformat.Unnumbered)
 				stmts = append(stmts, st)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/once"
 	"conclave/repl/result"
 	"conclave/repl/retry"
@@ -171,13 +172,18 @@ func (j *job) admit() error {
 	if !r.catalog.MayHaveTables() {
 		return nil
 	}
-	if call, isSaga := j.program.(*saga.Call); isSaga {
+	call, isSaga := j.program.(*saga.Call)
+	if isSaga {
 		if _, isStep := call.Running(); !isStep {
 			return nil
 		}
 	}
+	guard := r.Host.KeyGuard(j.txn)
+	// A refusal makes a service skip its change for good, so it must not rest on a schema that may be rolled back.
+	// The commit fails with a conflict instead, which the service retries.
+	guard.IgnoresDrafts = !isSaga && !guard.Format.Has(saveformat.ServiceSkipsOnUncommittedSchema)
 	ops := [...]engine.Op{j.op}
-	err := r.Host.KeyGuard(j.txn).Admit(ops[:], &j.rowCheck)
+	err := guard.Admit(ops[:], &j.rowCheck)
 	j.op = ops[0]
 	return err
 }

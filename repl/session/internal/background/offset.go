@@ -2,10 +2,13 @@ package background
 
 import (
 	"fmt"
+	"maps"
+	"strings"
 
 	"conclave/engine/errcode"
 	"conclave/repl/internal/service"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/lang/warning"
 	"conclave/repl/once"
 	"conclave/repl/result"
@@ -67,6 +70,7 @@ func (l *offsetLoader) jobDone() {
 		}
 		return
 	}
+	r.stored[c.Name] = true
 	r.seek(c, l.offset)
 }
 
@@ -103,9 +107,10 @@ func (r *Runner) serviceAt(st lang.When, offset service.Position) *service.Servi
 	return s
 }
 
-// resume completes a WHEN with a transaction that reads or stores the offset. If the offset is unavailable, a
-// statement with RESUME fails and the service is removed. Any other service waits.
+// resume completes a WHEN with a transaction that reads or stores the offset. If the offset is unavailable, the
+// service waits. With RESUME, or if it must store its first offset, it is removed instead, and the statement fails.
 func (r *Runner) resume(x *stmt.Call, c *consumer) *result.Error {
+	mustStart := c.Resume || r.mustStoreFirstOffset(c)
 	c.needsOffset = true
 	c.isStarting = true
 	loader := r.loadOffset(c)
@@ -118,7 +123,7 @@ func (r *Runner) resume(x *stmt.Call, c *consumer) *result.Error {
 	case loader.err != nil:
 		r.removeConsumer(x, c)
 		return loader.err
-	case c.Resume && j != nil && j.retryAt != 0:
+	case mustStart && j != nil && j.retryAt != 0:
 		r.removeConsumer(x, c)
 		return errs.New(errcode.Unavailable, "%s has not started, because it needs its offset in %s: %s",
 			c.Name, key, errs.From(j.err).Message)
@@ -139,7 +144,7 @@ func (r *Runner) resumeIfStored(x *stmt.Call, c *consumer) *result.Error {
 	offset, isReadable := r.storedOffset(c)
 	startsNow := c.FromNow || (isReadable && offset == c.Position)
 	switch {
-	case startsNow && r.hasDataFolder():
+	case (startsNow && r.isDurable(c)) || (!isReadable && r.mustStoreFirstOffset(c)):
 		return r.resume(x, c)
 	case startsNow:
 		x.Tell(fmt.Sprintf("%s reacts to each change under %s from now on", c.Name, lang.Quote(c.Prefix)))
@@ -153,15 +158,39 @@ func (r *Runner) resumeIfStored(x *stmt.Call, c *consumer) *result.Error {
 	return nil
 }
 
+// mustStoreFirstOffset reports whether the WHEN of c fails unless it stores the offset. Otherwise the changes that are
+// committed while c waits would be lost when conclave exits. Under AUTO OFF, the user has yet to run the transaction.
+func (r *Runner) mustStoreFirstOffset(c *consumer) bool {
+	if !r.isDurable(c) || !r.cluster.Auto() || r.Host.Format().Has(saveformat.WhenWaitsForFirstOffset) {
+		return false
+	}
+	return !r.stored[c.Name] && !r.hasStoredOffset(c.Name)
+}
+
+// isDurable reports whether the WHEN of c runs in a data folder, or did when its run was saved.
+func (r *Runner) isDurable(c *consumer) bool { return c.IsDurable || r.hasDataFolder() }
+
 func (r *Runner) hasDataFolder() bool {
 	path, _ := r.cluster.Dir()
 	return path != ""
 }
 
-// LacksOffset reports whether the named service is certain to have no stored offset.
-func (r *Runner) LacksOffset(name string) bool {
-	page, err := r.cluster.Changes(offsetKey(name), r.cluster.LastTS())
-	return err == nil && page.Undecided == 0 && !r.hasStoredOffset(name)
+// RecoverKey must be called for each key of a data folder that has been recovered.
+func (r *Runner) RecoverKey(key string) {
+	if name, isOffset := strings.CutPrefix(key, offsetKey("")); isOffset {
+		r.stored[name] = true
+	}
+}
+
+// forgetDeletedOffsets removes from r.stored the services that are certain to have no offset any more.
+func (r *Runner) forgetDeletedOffsets() {
+	maps.DeleteFunc(r.stored, func(name string, _ bool) bool {
+		if r.hasStoredOffset(name) {
+			return false
+		}
+		page, err := r.cluster.Changes(offsetKey(name), r.cluster.LastTS())
+		return err == nil && page.Undecided == 0
+	})
 }
 
 func (r *Runner) describeResumption(c *consumer) string {

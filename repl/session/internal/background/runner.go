@@ -13,6 +13,7 @@ import (
 	"conclave/repl/diagnosis"
 	"conclave/repl/internal/service"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/lang/trait"
 	"conclave/repl/lang/warning"
 	"conclave/repl/result"
@@ -45,6 +46,8 @@ type Host interface {
 	IsIdle() bool
 	// Settings returns the settings, with the timeouts that the cluster really uses.
 	Settings() settings.Settings
+	// Format returns the format of saved runs whose rules apply.
+	Format() saveformat.Number
 	// Session returns the named session, or nil, and whether it has a blocked statement.
 	Session(name string) (c *stmt.Client, isWaiting bool)
 	// AddSession returns the named session, creating it if necessary.
@@ -81,6 +84,8 @@ type Runner struct {
 	expiring  *job                      // the expiry that was started or continued last, or nil
 	consumers []*consumer               // sorted by name
 	unstored  map[string]unstoredOffset // by service name
+	// stored has the services whose offsets were stored when they could last be read. A node that is down hides them.
+	stored    map[string]bool
 	retention retention
 	chains    service.Chains
 	notes     []string          // for the current statement
@@ -96,7 +101,7 @@ func NewRunner(store backend.Store, cluster *engine.Cluster, catalog *catalog.Ca
 	return &Runner{
 		store: store, cluster: cluster, catalog: catalog, frozenAt: engine.Never,
 		sagas: map[string]saga.Record{}, endings: map[string]sagaEnding{},
-		actions: map[string]stepActions{}, unstored: map[string]unstoredOffset{},
+		actions: map[string]stepActions{}, unstored: map[string]unstoredOffset{}, stored: map[string]bool{},
 	}
 }
 
@@ -141,6 +146,9 @@ func (r *Runner) Advance() {
 func (r *Runner) Observe(st lang.Stmt) {
 	if len(r.unstored) > 0 {
 		r.forgetReplacedOffsets()
+	}
+	if len(r.stored) > 0 && !lang.RowOf(st).Does.Has(trait.Begins|trait.Transactional|trait.Ends) {
+		r.forgetDeletedOffsets()
 	}
 	if r.jobs.isEmpty() || r.repaired {
 		return

@@ -12,6 +12,7 @@ import (
 	"conclave/engine/blobs"
 	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/session/internal/stmt"
 )
 
@@ -74,6 +75,7 @@ const (
 	flagArrow
 	flagLesson
 	flagNodeNames    // the header ends with the names of the nodes
+	flagOldFormat    // the header has the statement's format, which is not the latest
 	flagLikeTemplate // the header holds only a line offset; the rest is as in the template
 )
 
@@ -93,7 +95,7 @@ func (j *Journal) Append(e *Entry, text string) {
 	}
 	if j.count%pageEntries == 0 {
 		st := lang.Statement{
-			Pos: e.Statement.Pos, Session: e.Statement.Session, Arrow: e.Statement.Arrow,
+			Pos: e.Statement.Pos, Session: e.Statement.Session, Arrow: e.Statement.Arrow, Format: e.Statement.Format,
 		}
 		j.templates = append(j.templates, &template{kind: kind, Entry: Entry{
 			Statement: st, Named: e.Named, At: e.At, Sourced: e.Sourced, Steered: e.Steered, ID: e.ID,
@@ -132,7 +134,7 @@ func (t *template) matches(e *Entry, kind Traits, offset int) bool {
 	sameKind := kind == t.kind && e.flags() == t.flags() && e.Names == t.Names
 	sameSource := st.Session == tmpl.Session && e.At.File == t.At.File && e.At.Dir == t.At.Dir
 	samePosition := st.Pos.Line-e.At.Line == tmpl.Pos.Line-t.At.Line && st.Pos.Col == tmpl.Pos.Col
-	isSameShape := sameKind && sameSource && samePosition
+	isSameShape := sameKind && sameSource && samePosition && st.Format == tmpl.Format
 	return isSameShape && e.ID == t.ID+uint64(offset)
 }
 
@@ -145,6 +147,9 @@ func (j *Journal) appendHeader(b []byte, tmpl *template, e *Entry, kind Traits) 
 	b = binary.AppendUvarint(b, uint64(e.Statement.Pos.Col))
 	for _, word := range [...]string{e.Statement.Session, e.At.File, e.At.Dir} {
 		b = binary.AppendUvarint(b, j.shared.intern(word))
+	}
+	if e.flags()&flagOldFormat != 0 {
+		b = binary.AppendUvarint(b, uint64(e.Statement.Format))
 	}
 	if e.Names != "" {
 		b = binary.AppendUvarint(b, j.shared.intern(string(e.Names)))
@@ -167,6 +172,9 @@ func (e *Entry) flags() (f byte) {
 	}
 	if e.Names != "" {
 		f |= flagNodeNames
+	}
+	if e.Statement.Format != saveformat.Latest {
+		f |= flagOldFormat
 	}
 	return f
 }
@@ -241,6 +249,10 @@ func (j *Journal) decodeHeader(i int) (e Entry, text []byte) {
 	e.Statement.Pos = lang.Pos{Line: e.At.Line + signed(), Col: int(number())}
 	e.Statement.Session = j.shared.list[number()]
 	e.At.File, e.At.Dir = j.shared.list[number()], j.shared.list[number()]
+	e.Statement.Format = saveformat.Latest
+	if flags&flagOldFormat != 0 {
+		e.Statement.Format = saveformat.Number(number())
+	}
 	if flags&flagNodeNames != 0 {
 		e.Names = nodename.Table(j.shared.list[number()])
 	}

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/errcode"
 	"conclave/engine/view"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/sql/catalog"
 	"conclave/sql/schema"
 	"conclave/sql/sqlerr"
@@ -69,6 +70,9 @@ func (g Guard) CheckCommit(t *catalog.Txn, committing []*catalog.Txn) error {
 	} else if j.store, _ = g.Catalog.Store.(catalog.Previewer); j.store == nil {
 		return nil
 	}
+	if g.Format.Has(saveformat.UncheckedCommits) {
+		return j.checkNewTables()
+	}
 	for _, other := range committing {
 		j.others = append(j.others, newWriter(other))
 	}
@@ -76,6 +80,27 @@ func (g Guard) CheckCommit(t *catalog.Txn, committing []*catalog.Txn) error {
 		return err
 	}
 	return j.checkSQLWrites()
+}
+
+// checkNewTables is all that is checked under saveformat.UncheckedCommits. A session's transaction that has written no
+// table fails if another has meanwhile given one of its keys to a table.
+func (j *judge) checkNewTables() error {
+	if j.own.Own || j.own.HasWritten() {
+		return nil
+	}
+	for _, write := range j.own.KeyWrites() {
+		key := write.Key
+		if !j.Catalog.MayOwn(key) || j.store.WrittenKeys(key, key+"\x00", j.own.ID) == nil {
+			continue
+		}
+		values, _ := j.store.Preview(key, key+"\x00", []uint64{j.own.ID}) // the transaction's own write needs no node
+		value, exists := values[key]
+		err := j.check(&engine.Op{Kind: engine.OpCPut, Key: key, New: optional(value, exists)}, true)
+		if refusal, isRefused := err.(*sqlerr.Error); isRefused {
+			return conflictError("changed a schema", refusal)
+		}
+	}
+	return j.err
 }
 
 // checkKeyWrites judges the keys that key-value statements have written.
@@ -278,11 +303,12 @@ func (j *judge) checkRow(row rowRef, written []string, w writer, earlier ...uint
 	if isByKey && isLinked && refusal == nil {
 		refusal = j.checkChange(row, written[0], w, before, after)
 	}
+	allowsKeylessRows := j.Catalog.HasFormat4Table && j.Format.Has(saveformat.Format4Tables)
 	switch {
 	case refusal != nil:
 		return refusal
 	// A stored row that lacks a key column stays writable.
-	case after.lacksKeyColumn && !before.lacksKeyColumn && !j.Catalog.AllowsKeylessRows:
+	case after.lacksKeyColumn && !before.lacksKeyColumn && !allowsKeylessRows:
 		return keyColumnError(row, before.values != nil)
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/sql/exec"
 	"conclave/sql/schema"
 	"conclave/sql/sqlerr"
@@ -240,7 +241,7 @@ func (c *RowCheck) Next(g Guard, last *engine.Result) (*engine.Op, error) {
 	}
 	c.op = engine.Op{}
 	// If the statement has a transaction of its own, its commit follows at once, and checks the rows.
-	if g.SQLTxn == nil && g.Cluster != nil {
+	if g.SQLTxn == nil && g.Cluster != nil && !g.Format.Has(saveformat.UncheckedCommits) {
 		return nil, nil
 	}
 	return nil, g.checkRows(c.keys, g.isReadable)

@@ -16,6 +16,7 @@ import (
 	"conclave/engine/operation"
 	"conclave/engine/view"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/session/internal/backend"
 	"conclave/sql/builtin"
 	"conclave/sql/catalog"
@@ -41,6 +42,11 @@ type Guard struct {
 	// Env and Now are the settings and the time with which a CHECK is evaluated.
 	Env *builtin.Env
 	Now int64
+	// Format is the format of saved runs whose rules apply.
+	Format saveformat.Number
+	// IgnoresDrafts means that the schemas of other transactions do not count until they are committed. CheckCommit
+	// judges a write by them too, and reports their refusal as a conflict.
+	IgnoresDrafts bool
 
 	// written has the values that the statement's earlier writes give their keys, from its first write of a row on.
 	written map[string]*string
@@ -138,6 +144,9 @@ func (g *Guard) check(op *engine.Op, isLater bool) error {
 		return nil
 	}
 	for _, table := range g.Catalog.SchemasOf(g.sqlTxn(), catalog.NameIn(op.Key), g.descriptor) {
+		if g.IgnoresDrafts && g.Catalog.IsDraft(g.sqlTxn(), table) {
+			continue
+		}
 		if err := g.checkAgainst(table, op, isLater); err != nil && g.err == nil {
 			return err
 		}
