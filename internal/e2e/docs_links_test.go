@@ -62,43 +62,6 @@ func TestPageAnchors(t *testing.T) {
 	}
 }
 
-// TestReleasedManualLinks checks that each link into the manual of a released site still leads to a
-// heading. The IDs are formed as in internal/web/page/manual.js.
-func TestReleasedManualLinks(t *testing.T) {
-	const listPath = "internal/web/page/manual-ids.txt"
-	isCurrent := map[string]bool{}
-	pageLink := regexp.MustCompile(`\]\(([^):#]+)\.md`)
-	for _, m := range pageLink.FindAllStringSubmatch(pages(t)["docs/README.md"], -1) {
-		page, err := os.ReadFile(filepath.Join("docs", m[1]+".md"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		pageID := strings.ReplaceAll(strings.TrimPrefix(m[1], "../"), "/", "-")
-		isCurrent[pageID] = true
-		for _, anchor := range anchors(string(page))[1:] {
-			isCurrent[pageID+"-"+anchor] = true
-		}
-	}
-	list, err := os.ReadFile(listPath)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for line := range strings.Lines(string(list)) {
-		if strings.HasPrefix(line, "#") {
-			continue
-		}
-		released, target, hasMoved := strings.Cut(strings.TrimSpace(line), " ")
-		switch {
-		case !hasMoved && !isCurrent[released]:
-			t.Errorf("the manual has lost %s: add its new ID to its line in %s", released, listPath)
-		case hasMoved && !isCurrent[target]:
-			t.Errorf("%s leads %s to %s, which the manual lacks", listPath, released, target)
-		case hasMoved && isCurrent[released]:
-			t.Errorf("%s redirects %s, which the manual still has", listPath, released)
-		}
-	}
-}
-
 // TestPagesNamedByProgram checks the pages that HELP, --help, error messages, lessons and comments
 // name. It reads the source files, because no test can provoke every message.
 func TestPagesNamedByProgram(t *testing.T) {

@@ -142,7 +142,7 @@ func checkOutput(dir string) error {
 func (s site) addPage(page, temp string) error {
 	manifest := site{}
 	err := errors.Join(
-		manifest.copy(page, "package.json", "package-lock.json", "manual.js", "manual-ids.txt", "compress.js"),
+		manifest.copy(page, "package.json", "package-lock.json", "manual.js", "compress.js"),
 		manifest.write(temp),
 		s.copy(page, pageFiles...),
 	)

@@ -25,14 +25,6 @@ const idOf = (/** @type {string} */ page, heading = "") =>
 /** Returns the fragment by which a Markdown link names a heading. */
 const slugOf = (/** @type {string} */ heading) => heading.toLowerCase().replace(/[^\p{L}\p{N} _-]/gu, "").replaceAll(" ", "-");
 
-/** Each released ID, followed by today's ID if that differs. */
-const releasedIds = readFileSync(new URL("manual-ids.txt", import.meta.url), "utf8")
-  .split("\n").filter((line) => !line.startsWith("#")).map((line) => line.split(" "));
-
-/** Returns an empty element for each released ID that leads to the given ID. */
-const aliasesOf = (/** @type {string} */ id) => releasedIds
-  .filter(([, current]) => current === id).map(([old]) => `<span id="${old}"></span>`).join("");
-
 /** @param {string} page */
 function render(page) {
   /** How often each heading has occurred. As on GitHub, a repeated heading gets a number. */
@@ -45,7 +37,7 @@ function render(page) {
         counts.set(slug, count + 1);
         const fragment = count === 0 ? slug : `${slug}-${count}`;
         const id = idOf(page, depth === 1 ? "" : fragment);
-        return `<h${depth} id="${id}">${aliasesOf(id)}${this.parser.parseInline(tokens)}</h${depth}>\n`;
+        return `<h${depth} id="${id}">${this.parser.parseInline(tokens)}</h${depth}>\n`;
       },
       // The site does not have the source files, so a link to one becomes text that says where it is.
       link({ href, tokens }) {

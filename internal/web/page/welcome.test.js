@@ -202,7 +202,6 @@ test("while the program loads, the page has a still, a preview, and the way to t
   const deadLinks = await page.locator("article a[href^='#']").evaluateAll((links) =>
     links.map((link) => link.getAttribute("href") ?? "").filter((hash) => !document.getElementById(hash.slice(1))));
   assert.deepEqual(deadLinks, []);
-  assert.equal(await page.locator("#reference-schedules-play > #reference-checking-play").count(), 1);
   assert.equal(await page.locator("p:has-text('while Carol waits:') + p svg").count(), 1);
   assert.ok(await page.locator("article img").evaluate((e) => e instanceof HTMLImageElement && e.naturalWidth > 0));
 });
