@@ -25,6 +25,26 @@ import (
 //	of a transaction of the set-up             if the student has continued it, or else as the next row
 //	an election, a torn tail, a removed node   if the student has disturbed the cluster, until the rubric does
 //	any other, such as a recovery              never
+//
+// The log reads each trace event once, and judges it by the phase at that time. So run.go must call it in this order:
+//
+//	call                when                           what depends on that
+//	record              after each result of the       its transactions are bySetup
+//	                    set-up
+//	beginSubmission     once                           setupFaults has none of the student's faults
+//	record              after each result of the       its transactions and its repairs are the student's
+//	                    submission
+//	endSubmission       before the clean-up            the clean-up's events are not taken for the submission's
+//	recordCleanUp       before the rubric's next       each rollback in the unread trace is the clean-up's
+//	                    statement
+//	recordConsequences  after each of those            a fault of the rubric affects only the events from then on
+//	                    statements
+//	update              before a line reads events     the events are sorted, and have their outcomes
+//
+// The order within recordConsequences matters too. It first notes the statement's own faults, repairs and jobs, so
+// that the elections and transactions which they cause are not the student's. addConsequences then attributes the
+// statement's whole trace before it adds an event, because a late event can show that the rubric has ended a
+// transaction. The results come last, since they refer to the transactions and the events of the trace.
 
 // author says who has caused a transaction, or is running statements.
 type author int
