@@ -155,6 +155,10 @@ func (l *eventLog) addResult(sess *session.Sessions, r *session.Result) {
 		return
 	case lang.Set:
 		c[colKey] = st.Name
+	case lang.Import:
+		if st.HasData { // SAVE has replaced the options with the rows
+			c[colValue] = importWithoutOptions(st)
+		}
 	case lang.Begin, lang.Commit, lang.Rollback: // the last two may have AND CHAIN
 		l.recordMode(sess, r)
 	case lang.Do:

@@ -13,7 +13,8 @@ func TestSavedImportIsAnImport(t *testing.T) {
 	dir := t.TempDir()
 	file := lang.Quote(writeFile(t, filepath.Join(dir, "rows.csv"), "key,value\nk,7\n"))
 	for _, statement := range []string{"a: IMPORT " + file, "a: IMPORT " + file + " INTO t"} {
-		text := "IMPORT " + file + " PREFIX old/\n# submission\n# task (1 point): imported\nEVENT op=statement statement=IMPORT session=a\n"
+		text := "IMPORT " + file + " PREFIX old/\n# submission\n# task (1 point): imported\nEVENT op=statement statement=IMPORT session=a\n" +
+			"EVENT op=statement value=" + lang.Quote(strings.TrimPrefix(statement, "a: "))
 		r, err := ParseRubric(filepath.Join(dir, "r.kv"), []byte(text))
 		if err != nil {
 			t.Fatal(err)
@@ -36,11 +37,20 @@ func TestSavedImportIsAnImport(t *testing.T) {
 
 func TestCheckSavable(t *testing.T) {
 	for line, want := range map[string]string{
-		"EVENT op=statement statement=SOURCE":       "r.kv:3: a submission from the site never has the statement SOURCE",
-		"EVENT statement=BACK":                      "statement BACK",
-		"EVENT op=statement statement=IMPORT":       "<nil>",
-		"EVENT statement=SOURCE | statement=IMPORT": "<nil>",
-		"NO EVENT statement=SOURCE":                 "<nil>",
+		"EVENT op=statement statement=SOURCE":                        "r.kv:3: a submission from the site never has the statement SOURCE",
+		"EVENT statement=BACK":                                       "statement BACK",
+		"EVENT op=statement statement=IMPORT":                        "<nil>",
+		"EVENT statement=SOURCE | statement=IMPORT":                  "<nil>",
+		`EVENT op=statement value="SOURCE a.kv"`:                     "statement SOURCE",
+		`EVENT op=statement value=BACK*`:                             "statement BACK",
+		`EVENT op=write value="SOURCE a.kv"`:                         "<nil>",
+		`EVENT op=statement value="IMPORT a.csv"`:                    "<nil>",
+		`EVENT op=statement value="IMPORT *"`:                        "<nil>",
+		`EVENT op=statement value="IMPORT a.csv INTO t"`:             "<nil>",
+		`EVENT op=statement value="IMPORT \"a b.csv\""`:              "<nil>",
+		`EVENT op=statement value="IMPORT a.csv PREFIX p"`:           "an option of IMPORT",
+		`EVENT statement=IMPORT value="IMPORT a.csv INTO t HEADER*"`: "an option of IMPORT",
+		"NO EVENT statement=SOURCE":                                  "<nil>",
 	} {
 		r, err := ParseRubric("r.kv", []byte("# submission\n# task (1 point): a\n"+line+"\n"))
 		if err != nil {
