@@ -6,15 +6,18 @@ import (
 	"strings"
 
 	"conclave/engine/operation"
+	"conclave/repl/course/exercise"
 	"conclave/repl/lang"
 	"conclave/repl/lang/input"
 	"conclave/repl/lang/trait"
 	"conclave/repl/session"
+	"conclave/util/text/textfile"
 )
 
 // The grader runs the set-up itself, but a submission can repeat it, so that the file also runs alone:
 //
-//	CLUSTER ...; the set-up      SAVE writes this first. It is always skipped.
+//	CLUSTER ...; the set-up      SAVE writes this first. It is always skipped. In an exercise, SAVE marks its end
+//	                             with exercise.SetupMark. Without that mark, it must equal the rubric's set-up.
 //	[RESET;] the set-up          The student's own copy. It may also be meant as part of the answer, as
 //	                             INCR a 1 can be, so the submission is graded with and without it.
 //	the answer
@@ -33,8 +36,9 @@ func (r *Rubric) variants(config session.Config, src []byte) [][]byte {
 // withoutSetup returns the variant of src that SOURCE runs during the exercise. A saved run continues as it was.
 // Of any other file, it is the variant that the grader would count.
 func (r *Rubric) withoutSetup(config session.Config, src []byte) []byte {
-	s := r.parseSubmission(config, src)
-	if s.numSaved == 0 && s.numCopied > 0 {
+	s := r.parseSubmission(config, textfile.Decode(src))
+	isSavedRun := s.hasMark || s.numSaved > 0
+	if !isSavedRun && s.numCopied > 0 {
 		if _, counted, err := r.grade(config, "SOURCE", src, session.ReadScript); err == nil {
 			return counted
 		}
@@ -46,12 +50,15 @@ func (r *Rubric) withoutSetup(config session.Config, src []byte) []byte {
 type parsedSubmission struct {
 	lines []string
 	units []input.Unit // those that have statements
+	// hasMark means that the script marks the end of its set-up. The statements above the mark are blank in lines.
+	hasMark bool
 	// The first numSaved statements are the set-up that SAVE has written, and the next numCopied the student's copy.
 	numSaved, numCopied int
 }
 
 func (r *Rubric) parseSubmission(config session.Config, src []byte) parsedSubmission {
 	s := parsedSubmission{lines: strings.Split(lang.Migrate(string(src)), "\n")}
+	s.hasMark = exercise.BlankSetup(s.lines)
 	var stmts []lang.Statement
 	var reader input.Reader
 	reader.SetNames(cmp.Or(r.Tasks[0].stmts[0].Names(), config.Names))
@@ -66,8 +73,11 @@ func (r *Rubric) parseSubmission(config session.Config, src []byte) parsedSubmis
 		}
 	}
 	setups := [][]lang.Statement{r.setup}
-	if len(stmts) > 0 && isCluster(stmts[0]) {
+	startsWithCluster := len(stmts) > 0 && isCluster(stmts[0])
+	if s.hasMark || startsWithCluster {
 		setups = [][]lang.Statement{r.savedSetup(config), r.setup}
+	}
+	if startsWithCluster {
 		for _, setup := range setups {
 			s.numSaved = cmp.Or(s.numSaved, countRepeated(stmts, setup, isIncidental))
 		}

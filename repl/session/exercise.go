@@ -1,6 +1,8 @@
 package session
 
 import (
+	"strings"
+
 	"conclave/engine/errcode"
 	"conclave/repl/course/exercise"
 	"conclave/repl/course/webpage"
@@ -8,6 +10,7 @@ import (
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/settings"
+	"conclave/util/text/textfile"
 )
 
 // practice records that the statements after a point of the journal solve an exercise, or that they
@@ -51,6 +54,21 @@ func (s *Sessions) setupEntries() int {
 		return p.entries
 	}
 	return 0
+}
+
+// withoutSetup returns the part of a script that SOURCE runs. In an exercise or a submission the set-up has run
+// already, so a saved answer continues from there.
+func (s *Sessions) withoutSetup(src []byte) []byte {
+	if p := s.practiceAt(-1); p != nil {
+		return p.WithoutSetup(src)
+	}
+	if s.script.sandboxed {
+		lines := strings.Split(lang.Migrate(string(textfile.Decode(src))), "\n")
+		if exercise.BlankSetup(lines) {
+			return []byte(strings.Join(lines, "\n"))
+		}
+	}
+	return src
 }
 
 // StartExercise declares the statements so far to be the set-up of e. From now on, SCORE grades the

@@ -12,6 +12,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/errcode"
 	"conclave/engine/protocol/nodename"
+	"conclave/repl/course/exercise"
 	"conclave/repl/lang"
 	"conclave/repl/lang/saveformat"
 	"conclave/repl/session/internal/errs"
@@ -171,6 +172,13 @@ func (w *scriptWriter) writeScript() *Error {
 	first := log.IndexAfter(w.source.origin.entryID)
 	if first > 0 && log.Entry(first-1).Named { // the prefix of the CLUSTER or RESET
 		w.ensureSession(log.Session(first - 1))
+	}
+	if p := w.source.practiceAt(-1); p != nil {
+		if err := w.writeEntries(first, p.entries); err != nil {
+			return err
+		}
+		w.line(exercise.SetupMark)
+		first = max(first, p.entries)
 	}
 	if err := w.writeEntries(first, log.Len()); err != nil {
 		return err

@@ -102,10 +102,7 @@ func handleSource(s *Sessions, call *callState, st lang.Source) *Error {
 	if err != nil {
 		return unreadableFile(path, err)
 	}
-	if p := s.practiceAt(-1); p != nil { // a saved file continues the exercise
-		src = p.WithoutSetup(src)
-	}
-	statements, syntaxErrs := lang.ParseFileFor(path, src, s.names())
+	statements, syntaxErrs := lang.ParseFileFor(path, s.withoutSetup(src), s.names())
 	if len(syntaxErrs) > 0 {
 		return parseError(syntaxErrs)
 	}
