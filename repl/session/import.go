@@ -132,7 +132,9 @@ func readPairs(st lang.Import, src []byte) (*sheet.Table, *sheet.Error) {
 	if err != nil {
 		return nil, (*sheet.Error)(err)
 	}
-	return sheet.Read([]byte(converted.Data), optionsOf(converted))
+	options := optionsOf(converted)
+	options.IsFormat6 = true
+	return sheet.Read([]byte(converted.Data), options)
 }
 
 func optionsOf(st lang.Import) sheet.Options {

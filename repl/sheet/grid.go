@@ -3,7 +3,6 @@ package sheet
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"conclave/sql/importer"
 	"conclave/util/text/csvfile"
@@ -21,18 +20,18 @@ func ReadGrid(src []byte, o Options) (g importer.Grid, err *Error) {
 	if o.IsCanonical && len(rows) > 0 {
 		return importer.Grid{Lines: rows, HasCommas: true, IsCanonical: true}, nil
 	}
+	g.IsFormat6 = o.IsFormat6
 	g.IsDoubleSpaced = file.IsDoubleSpaced()
 	rows = slices.DeleteFunc(rows, func(r importer.Line) bool {
-		fence := len(r.Cells) == 1 && strings.HasPrefix(r.Cells[0], "```")
-		if fence {
+		if r.IsFence() {
 			g.Left = append(g.Left, importer.Skipped{Line: r.Number, Why: "fence of Markdown"})
 		}
-		return fence
+		return r.IsFence()
 	})
 	if len(rows) == 0 {
 		return g, &Error{0, "the file is empty.", "Write a header, and a line for each row."}
 	}
-	isSeparated := slices.ContainsFunc(rows, func(r importer.Line) bool { return r.HasSeparator })
+	isSeparated := slices.ContainsFunc(rows, importer.Line.HasSeparator)
 	g.HasCommas = isSeparated && file.Separator == ","
 	g.MayPutDayFirst = (isSeparated && file.Separator == ";") || o.Decimal == "comma"
 	if last := rows[len(rows)-1]; totalLabel().MatchString(last.Cells[0]) {
@@ -44,7 +43,6 @@ func ReadGrid(src []byte, o Options) (g importer.Grid, err *Error) {
 		g.Left = append(g.Left, importer.Skipped{Line: line, Why: "empty"})
 	}
 	g.Lines = rows
-	g.Titles = g.CountTitles()
 	return g, nil
 }
 

@@ -14,9 +14,13 @@ type Options struct {
 
 	// IsCanonical is set for the rows that SAVE has written, which have no titles or footnotes.
 	IsCanonical bool
+	// IsFormat6 selects the rules of format 6. See importer.Grid.
+	IsFormat6 bool
 }
 
 // format returns the options with which the file is split into cells.
 func (o Options) format() csvfile.Options {
-	return csvfile.Options{Name: o.File, Separator: o.Separator, Encoding: o.Encoding, Quotes: o.Quotes}
+	return csvfile.Options{
+		Name: o.File, Separator: o.Separator, Encoding: o.Encoding, Quotes: o.Quotes, IgnoresBars: o.IsFormat6,
+	}
 }

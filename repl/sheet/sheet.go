@@ -42,6 +42,9 @@ func Read(src []byte, o Options) (*Table, *Error) {
 	rows := file.Rows
 	t := new(Table)
 	t.skip("empty", file.Empty...)
+	if !o.IsFormat6 && o.Header != "off" {
+		rows = rows[importer.CountCommentsAboveHeader(rows, keyAndValue):]
+	}
 	for len(rows) > 1 && filled(rows[0]) == 1 {
 		rows = rows[1:]
 	}
@@ -58,7 +61,7 @@ func Read(src []byte, o Options) (*Table, *Error) {
 		return nil, err
 	}
 	for _, above := range file.Rows[:len(file.Rows)-len(rows)] {
-		isKey := !headed && above.HasSeparator && above.Cells[0] != ""
+		isKey := !headed && above.HasSeparator() && above.Cells[0] != ""
 		if isKey && !slices.Contains(file.Empty, above.Number+1) {
 			t.skip("no value", above.Number)
 		} else {

@@ -2,6 +2,7 @@ package importer
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -164,12 +165,12 @@ func (f *File) checkNoLateHeader(lines []Line, columns Names, hasHeader bool) *s
 	return f.errorAt(sqlerr.New(sqlerr.SyntaxError, "%s", late.What).Advise("%s", late.Fix), late.Line, -1)
 }
 
-// findHeader reports whether Lines[Titles] is the header of a file for the table t. Without evidence it is data.
+// findHeader reports whether Lines[numTitles] is the header of a file for the table t. Without evidence it is data.
 func (f *File) findHeader(t *schema.Table) (bool, *sqlerr.Error) {
 	if f.Header != "" {
 		return f.Header == "on", nil
 	}
-	lines, columns := f.Lines[f.Titles:], NamesOf(t.ColumnNames()...)
+	lines, columns := f.Lines[f.numTitles:], NamesOf(t.ColumnNames()...)
 	e := WeighFirstLine(lines, columns)
 	if err := f.checkNoLateHeader(lines, columns, e.ForHeader && !e.ForData); err != nil {
 		return false, err
@@ -209,14 +210,14 @@ func columnNamed(t *schema.Table, cell string) int {
 	return c
 }
 
-// checkHeader returns an error unless Lines[Titles] can name the columns of a new table, and the lines
+// checkHeader returns an error unless Lines[numTitles] can name the columns of a new table, and the lines
 // above it are surely titles. body has the rows below it.
 func (f *File) checkHeader(table string, body []Line) *sqlerr.Error {
 	if f.Header == "on" {
 		return nil
 	}
-	head := f.Lines[f.Titles]
-	lines := f.Lines[f.Titles:][:1+len(body)]
+	head := f.Lines[f.numTitles]
+	lines := f.Lines[f.numTitles:][:1+len(body)]
 	e := WeighFirstLine(lines, nil)
 	if f.Header == "off" || e.ForData || strings.Join(head.Cells, "") == "" {
 		return f.errorAt(sqlerr.New(sqlerr.UndefinedTable,
@@ -226,12 +227,16 @@ func (f *File) checkHeader(table string, body []Line) *sqlerr.Error {
 	if err := f.checkNoLateHeader(lines, nil, true); err != nil {
 		return err
 	}
+	if !f.IsFormat6 && isComment(head) && len(body) > 1 && isSurelyHeader(body, nil) {
+		return f.errorAt(sqlerr.New(sqlerr.SyntaxError, "this line may be a comment or the header").
+			Advise("If it is a comment, delete it. If it is the header, use HEADER ON."), head.Number, -1)
+	}
 	hasThreeColumns := slices.ContainsFunc(lines, func(line Line) bool { return len(line.Cells) > 2 })
 	if hasThreeColumns || e.ForHeader {
 		return nil
 	}
-	for _, line := range f.Lines[f.titlesAboveEmptyRow():f.Titles] {
-		if line.HasSeparator {
+	for _, line := range f.Lines[f.titlesAboveEmptyRow():f.numTitles] {
+		if line.HasSeparator() && (f.IsFormat6 || !isComment(line)) {
 			return f.errorAt(sqlerr.New(sqlerr.UndefinedTable,
 				"there is no table %s, and this line may be a title or a row", schema.FormatName(table)).
 				Advise("If it is a title, and line %d is the header, use HEADER ON. If it is a row, "+
@@ -241,12 +246,43 @@ func (f *File) checkHeader(table string, body []Line) *sqlerr.Error {
 	return nil
 }
 
-// titlesAboveData returns the number of titles in a file without a header. As with footnotes, a line of one cell
-// is a row if it has a separator, unless an empty row sets it apart.
-func (f *File) titlesAboveData() int {
-	n := f.titlesAboveEmptyRow()
-	for n < f.Titles && !f.Lines[n].HasSeparator {
-		n++
+// headerNames returns a name for each column of the file. A column whose cell in the header is empty, as pandas and
+// R write it above their row names, is named after its position. body has the rows below the header.
+func (f *File) headerNames(body []Line) []string {
+	head := f.Lines[f.numTitles]
+	names := slices.Clone(head.Cells)
+	switch {
+	case f.IsFormat6 || f.IsCanonical:
+	case hasRowNames(head, body):
+		names = slices.Insert(names, 0, "")
+	default:
+		// The empty cells at the end of the header are columns as far as a row fills them.
+		for _, line := range body {
+			for len(names) < len(line.Cells) && line.Width <= head.Width {
+				names = append(names, "")
+			}
+		}
 	}
-	return n
+	for c, name := range names {
+		if strings.TrimSpace(name) == "" {
+			names[c] = "column" + strconv.Itoa(c+1)
+		}
+	}
+	return names
+}
+
+// hasRowNames reports whether a file is as R's write.table writes it: the header is quoted, and has no cell for the
+// first column, whose cells are quoted and differ. In any other file, an extra cell is rather an unquoted 1,50.
+func hasRowNames(head Line, body []Line) bool {
+	if len(head.Quoted) != head.Width || len(body) == 0 {
+		return false
+	}
+	seen := map[string]bool{}
+	for _, line := range body {
+		if line.Width != head.Width+1 || !slices.Contains(line.Quoted, 0) || seen[line.Cells[0]] {
+			return false
+		}
+		seen[line.Cells[0]] = true
+	}
+	return true
 }

@@ -5,8 +5,8 @@ package importer
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -15,12 +15,10 @@ import (
 	"conclave/sql/sqlerr"
 	"conclave/sql/types"
 	"conclave/util/text/kvtext"
-	"conclave/util/text/lazy"
 	"conclave/util/text/phrase"
 )
 
-// File is a CSV file being imported into a table. Its Grid has the non-empty lines. The first
-// Titles of them are captions above the table, so Lines[Titles] is the header, if there is one.
+// File is a CSV file being imported into a table. Its Grid has the non-empty lines.
 type File struct {
 	Name   string
 	Header string // "on", "off", or "" if unspecified
@@ -40,6 +38,10 @@ type File struct {
 	Left    []Skipped // all skipped lines, unlike Grid.Left; set by Rows
 	Retyped []Retyped // set if the file has created its table
 
+	// numTitles counts the titles and comments above the table, so Lines[numTitles] is the header, if there is one.
+	numTitles int
+	// nullMarks counts the cells of the body that spell NULL, by their spelling.
+	nullMarks map[string]int
 	// body has the lines that become rows.
 	body      []Line
 	columns   []int // the table column for each file column
@@ -81,7 +83,7 @@ func (f *File) Locate(err *sqlerr.Error, row, column int) *sqlerr.Error {
 
 // Create returns a CREATE TABLE statement for the file.
 func (f *File) Create(table string) (*parse.Statement, *sqlerr.Error) {
-	f.convert(nil)
+	f.prepare(nil)
 	f.table, f.createErr = nil, nil
 	if f.Definition == "" {
 		if f.Definition, f.createErr = f.inferDefinition(table); f.createErr != nil {
@@ -91,15 +93,21 @@ func (f *File) Create(table string) (*parse.Statement, *sqlerr.Error) {
 	st, syntaxErr := parse.Parse("CREATE TABLE "+parse.QuoteName(table)+" ("+f.Definition+")", parse.Pos{})
 	if syntaxErr != nil {
 		err := sqlerr.New(sqlerr.SyntaxError, "%s", syntaxErr.Message)
-		return nil, f.errorAt(err, f.Lines[f.Titles].Number, -1)
+		return nil, f.errorAt(err, f.Lines[f.numTitles].Number, -1)
 	}
 	return st, nil
 }
 
-// convert calls Convert, if it is set.
-func (f *File) convert(t *schema.Table) {
-	if f.Convert != nil {
+// prepare sets Lines and numTitles for the table t, which is nil if it must be created.
+func (f *File) prepare(t *schema.Table) {
+	switch {
+	case f.Convert != nil:
 		f.Lines, f.IsCanonical = f.Convert(t), true
+	case f.IsCanonical:
+	case t == nil:
+		f.numTitles = f.countTitles(nil)
+	case f.Definition == "": // otherwise Create has made t from the header that it has found
+		f.numTitles = f.countTitles(NamesOf(t.ColumnNames()...))
 	}
 }
 
@@ -109,11 +117,11 @@ func (f *File) inferDefinition(table string) (string, *sqlerr.Error) {
 	if f.Refusal != nil {
 		return "", f.Refusal
 	}
-	body, _ := f.withoutFootnotes(f.Lines[f.Titles+1:])
+	body := f.rowsBelowHeader()
 	if err := f.checkHeader(table, body); err != nil {
 		return "", err
 	}
-	fields := f.headerNames()
+	fields := f.headerNames(body)
 	for c, name := range fields {
 		fields[c] = parse.QuoteName(columnName(name)) + " " + f.inferType(body, c).String()
 	}
@@ -123,120 +131,17 @@ func (f *File) inferDefinition(table string) (string, *sqlerr.Error) {
 	return strings.Join(fields, ", "), nil
 }
 
-// headerNames returns the cells of the header. An empty one, as pandas and R write it above their row names, is
-// named after its position.
-func (f *File) headerNames() []string {
-	names := slices.Clone(f.Lines[f.Titles].Cells)
-	for c, name := range names {
-		if strings.TrimSpace(name) == "" {
-			names[c] = "column" + strconv.Itoa(c+1)
-		}
-	}
-	return names
-}
-
 func isNumber(cell string) bool { return cell != "" && strings.Trim(cell, "+-.,0123456789") == "" }
+
+func formatCell(cell string) string { return schema.FormatValue(types.OfText(cell)) }
 
 func columnName(cell string) string {
 	return strings.ToLower(strings.Join(strings.Fields(cell), " "))
 }
 
-// decimalPattern matches a number that NUMERIC prints as it is written.
-var decimalPattern = lazy.Regexp(`^-?(0|[1-9][0-9]{0,37})\.[0-9]{1,38}$`)
-
-// kindOf returns the kind that represents a cell without loss: 007 is TEXT.
-func kindOf(cell string) types.Kind {
-	switch n, err := strconv.ParseInt(cell, 10, 64); {
-	case err == nil && strconv.FormatInt(n, 10) == cell:
-		return types.Int
-	case strings.EqualFold(cell, "true") || strings.EqualFold(cell, "false"):
-		return types.Bool
-	// The test of the first byte spares most text the regular expression.
-	case cell[0] <= '9' && decimalPattern().MatchString(cell):
-		return types.Numeric
-	}
-	return types.Text
-}
-
-func formatCell(cell string) string { return schema.FormatValue(types.OfText(cell)) }
-
-// inferType returns a kind that represents every value of column c.
-func (f *File) inferType(body []Line, c int) types.Kind {
-	kind := types.Null
-	for _, line := range body {
-		if line.Cell(c) == "" {
-			continue
-		}
-		common, ok := types.Common(types.Of(kind), types.Of(f.kindOf(line.Cells[c])))
-		if kind = common.Kind; !ok || kind == types.Text {
-			return types.Text
-		}
-	}
-	if kind == types.Null {
-		return types.Text
-	}
-	return kind
-}
-
-// isKey reports whether the first column, of the given kind, has a different value in each line.
-func (f *File) isKey(body []Line, kind types.Kind) bool {
-	seen := make(map[types.Value]bool, len(body))
-	for _, line := range body {
-		cell := line.Cell(0)
-		if kind.IsNumber() && f.Decimal != "" {
-			cell, _ = notations[f.Decimal](cell)
-		}
-		v, _ := types.Parse(cell, types.Of(kind), nil)
-		if v = v.Canonical(); seen[v] || cell == "" {
-			return false
-		}
-		seen[v] = true
-	}
-	return true
-}
-
-// amountPattern matches a number as a spreadsheet formats it: with a currency or percent sign,
-// spaces between thousands, an exponent, or parentheses for its sign.
-var amountPattern = lazy.Regexp(
-	`^[-+−(\p{Sc}\p{Zs}]*\p{Nd}[\p{Nd}.,'\p{Zs}]*([eE][-+]?[0-9]+)?[-)%\p{Sc}\p{Zs}]*$`)
-
-// TypeWarnings returns a note for each column of a new table that is TEXT although it is mostly
-// numeric, and records them in Retyped.
-func (f *File) TypeWarnings(t *schema.Table) (notes []string) {
-	body, _ := f.withoutFootnotes(f.Lines[f.Titles+1:])
-	f.Retyped = nil
-	for c, col := range t.Columns {
-		numbers, first := 0, -1
-		for n := 0; n < len(body) && col.Type == types.Text; n++ {
-			cell := body[n].Cell(c)
-			if isNumber(cell) || amountPattern().MatchString(cell) {
-				numbers++
-			}
-			if first < 0 && cell != "" && !f.kindOf(cell).IsNumber() {
-				first = n
-			}
-		}
-		if first >= 0 && 2*numbers >= len(body) {
-			f.Retyped = append(f.Retyped,
-				Retyped{col.Name, body[first].Number, body[first].Cells[c]})
-			cell := body[first].Cells[c]
-			note := fmt.Sprintf("%s is TEXT because of %s on line %d", schema.FormatName(col.Name),
-				formatCell(cell), body[first].Number)
-			if f.Decimal == "" && notationAdvice(cell, types.Numeric) != "" {
-				note += "; DECIMAL COMMA or DECIMAL POINT reads it as a number"
-			}
-			notes = append(notes, note)
-		}
-	}
-	if !t.HasKey() {
-		notes = append(notes, "no primary key: the first column is not unique")
-	}
-	return notes
-}
-
 // mapColumns detects the header, and maps each file column to a table column.
 func (f *File) mapColumns(t *schema.Table) *sqlerr.Error {
-	head := f.Lines[f.Titles]
+	head := f.Lines[f.numTitles]
 	f.columns, f.body, f.Left = nil, f.Lines, slices.Clone(f.Grid.Left)
 	var err *sqlerr.Error
 	if f.hasHeader, err = f.findHeader(t); err != nil {
@@ -247,7 +152,7 @@ func (f *File) mapColumns(t *schema.Table) *sqlerr.Error {
 		f.skipTitles(f.titlesAboveData())
 		return nil
 	}
-	for i, name := range f.headerNames() {
+	for i, name := range f.headerNames(f.rowsBelowHeader()) {
 		c := columnNamed(t, name)
 		f.columns = append(f.columns, c)
 		switch {
@@ -263,7 +168,7 @@ func (f *File) mapColumns(t *schema.Table) *sqlerr.Error {
 				i)
 		}
 	}
-	f.skipTitles(f.Titles)
+	f.skipTitles(f.numTitles)
 	f.Left = append(f.Left, Skipped{Line: head.Number, Why: "header"})
 	f.body = f.body[1:]
 	return nil
@@ -278,10 +183,10 @@ func (f *File) skipTitles(n int) {
 }
 
 // Rows converts the file to rows of t, in which the returned columns are set. An empty cell is
-// NULL, except for "" in a column of text.
+// NULL, except for "" in a column of text. So is a cell such as NA in a column of numbers.
 func (f *File) Rows(t *schema.Table) (columns []int, rows []types.Row, notes []string,
 	_ *sqlerr.Error) {
-	f.convert(t)
+	f.prepare(t)
 	f.table, f.createErr = t, nil
 	if f.Refusal != nil {
 		return nil, nil, nil, f.Refusal
@@ -310,10 +215,14 @@ func (f *File) Rows(t *schema.Table) (columns []int, rows []types.Row, notes []s
 		}
 		rows[n] = make(types.Row, len(t.Columns))
 	}
+	f.nullMarks = map[string]int{}
 	for c, column := range f.columns {
 		if err := f.convertColumn(c, &t.Columns[column], rows); err != nil {
 			return nil, nil, nil, err
 		}
+	}
+	for _, mark := range slices.Sorted(maps.Keys(f.nullMarks)) {
+		notes = append(notes, fmt.Sprintf("%s is read as NULL in %s", mark, phrase.Count(f.nullMarks[mark], "cell")))
 	}
 	return f.columns, rows, notes, nil
 }
@@ -344,6 +253,10 @@ func (f *File) convertColumn(c int, col *schema.Column, rows []types.Row) *sqler
 		if cell == "" && !isEmptyString {
 			continue
 		}
+		if col.Type.IsNumber() && f.isNullMark(cell) {
+			f.nullMarks[cell]++
+			continue
+		}
 		text, fits := rewrite(cell)
 		if !fits {
 			text = cell
@@ -367,7 +280,7 @@ func (f *File) cellAdvice(n int, cell string, kind types.Kind) string {
 	advice := cmp.Or(notationAdvice(cell, kind), cellHints[kind])
 	hasSeveralCells := func(line Line) bool { return len(line.Cells) > 1 }
 	switch {
-	case !f.hasHeader && n < f.Titles:
+	case !f.hasHeader && n < f.numTitles:
 		advice += " If this line is a title, add an empty row below it."
 	case n > 0 && hasSeveralCells(f.body[0]) && !slices.ContainsFunc(f.body[n:], hasSeveralCells):
 		advice += " If this line is a footnote, add an empty row above it."

@@ -86,13 +86,17 @@ func hasDate(kind types.Kind) bool {
 
 // kindOf returns the kind of a cell for a new table, with the option DECIMAL applied.
 func (f *File) kindOf(cell string) types.Kind {
-	if f.Decimal == "" || !LooksNumeric(cell) {
-		return kindOf(cell)
+	if f.Decimal != "" && LooksNumeric(cell) {
+		var fits bool
+		if cell, fits = notations[f.Decimal](cell); !fits {
+			return types.Text
+		}
 	}
-	if text, fits := notations[f.Decimal](cell); fits {
-		return kindOf(text)
+	kind := kindOf(cell)
+	if kind == types.Text && f.isShortNumber(cell) {
+		return types.Numeric
 	}
-	return types.Text
+	return kind
 }
 
 // notationOf returns the notation of column c of the file, which goes into col.
@@ -104,13 +108,25 @@ func (f *File) notationOf(c int, col *schema.Column) (notation, *sqlerr.Error) {
 	case isDate && f.Dates != "":
 		return func(cell string) (string, bool) { return notations[f.Dates](withCentury(cell)) }, nil
 	case isNumber && !f.HasCommas:
-		return f.chooseNotation(c, decimalPoint, decimalComma, decimalAdvice)
-	case isDate && f.MayPutDayFirst:
-		return f.chooseNotation(c, monthFirst, dayFirst, datesAdvice)
-	case isDate:
+		return f.chooseNotation(c, f.ungroupedBeforeExponent(decimalPoint, ","),
+			f.ungroupedBeforeExponent(decimalComma, "."), decimalAdvice)
+	case isDate && f.IsFormat6 && !f.MayPutDayFirst:
 		return f.chooseNotation(c, exceptSlashes(monthFirst), exceptSlashes(dayFirst), datesAdvice)
+	case isDate:
+		return f.chooseNotation(c, monthFirst, dayFirst, datesAdvice)
 	}
 	return asWritten, nil
+}
+
+// ungroupedBeforeExponent restricts a notation, which has the given mark between thousands. A number with an
+// exponent has no such mark, so 1.234e-05 has only one reading.
+func (f *File) ungroupedBeforeExponent(read notation, mark string) notation {
+	return func(cell string) (string, bool) {
+		if !f.IsFormat6 && strings.Contains(cell, mark) && strings.ContainsAny(cell, "eE") {
+			return cell, false
+		}
+		return read(cell)
+	}
 }
 
 // exceptSlashes leaves a date with slashes to SQL, which reads its month first.

@@ -20,7 +20,10 @@ func Filled(cells []string) (n int) {
 	return n
 }
 
-const tab = "\t"
+const (
+	tab = "\t"
+	bar = "|"
+)
 
 // separators are the candidates for separator detection.
 var separators = []struct{ name, sign string }{{"comma", ","}, {"semicolon", ";"}, {"tab", tab}}
@@ -32,8 +35,7 @@ var sepLine = lazy.Regexp(`^"?(?i:sep)=(.)"?[,;\t]*(\n|$)`)
 func isTSV(name string) bool { return strings.EqualFold(path.Ext(name), ".tsv") }
 
 // parseRows splits text into rows, and records the numbers of the empty lines between them.
-// The separator is the one given, else the one in a sep= line, else the one that yields the most
-// rows with several cells.
+// The separator is the one given, else the one in a sep= line, else the one that detectSeparator finds.
 func (f *File) parseRows(text string, o Options) (err *Error) {
 	f.Separator = o.Separator
 	if declared := sepLine().FindStringSubmatch(text); declared != nil {
@@ -55,8 +57,12 @@ func (f *File) parseRows(text string, o Options) (err *Error) {
 	return err
 }
 
-// detectSeparator asks for the separator if there are several candidates, and one of them can read text.
+// detectSeparator returns the bar if it fits, and otherwise the separator that yields the most rows with several
+// cells. It asks for the separator if there are several candidates, and one of them can read text.
 func detectSeparator(text string, o Options) (string, *Error) {
+	if !o.IgnoresBars && isSeparatedByBars(text, o.Quotes) {
+		return bar, nil
+	}
 	candidates := bestSeparators(text, o.Quotes)
 	switch {
 	case len(candidates) == 1:
@@ -73,6 +79,30 @@ func detectSeparator(text string, o Options) (string, *Error) {
 		}
 	}
 	return candidates[0], nil
+}
+
+// isSeparatedByBars reports whether bars split every line below the comments into equally many cells, and no other
+// separator is in the first of those lines. The test is strict, because lists inside a cell are written with bars too.
+func isSeparatedByBars(text, quotes string) bool {
+	if !strings.Contains(text, bar) {
+		return false
+	}
+	records, _ := splitter{separator: bar, quotes: quotes, isLenient: true}.split(text)
+	rows, _ := rowsOf(records, Options{})
+	rows = slices.DeleteFunc(rows, Row.IsFence)
+	for len(rows) > 0 && !rows[0].HasSeparator() && strings.HasPrefix(rows[0].Cells[0], "#") {
+		rows = rows[1:]
+	}
+	if !slices.ContainsFunc(rows, func(r Row) bool { return Filled(r.Cells) > 1 }) {
+		return false
+	}
+	head := strings.Split(text, "\n")[rows[0].Number-1]
+	for _, s := range separators {
+		if strings.Contains(head, s.sign) {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(rows, func(r Row) bool { return r.Width != rows[0].Width })
 }
 
 // bestSeparators returns the separators that yield the most rows with several cells, or the comma if
@@ -105,7 +135,7 @@ func rowsOf(records []record, o Options) (rows []Row, empty []int) {
 	keepsEmptyStrings := o.KeepsEmptyStrings && slices.ContainsFunc(records, record.hasUnquotedCell)
 	next := 0 // the line after the last row
 	for _, r := range records {
-		row := Row{Number: r.line, Cells: r.cells, HasSeparator: len(r.cells) > 1}
+		row := Row{Number: r.line, Cells: r.cells, Width: len(r.cells), Quoted: r.quoted, IsSpaced: r.isSpaced}
 		r.trim(o.TrimsQuoted)
 		for _, column := range r.quoted {
 			if keepsEmptyStrings && r.cells[column] == "" {

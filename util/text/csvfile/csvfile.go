@@ -2,7 +2,7 @@
 // cells in them.
 //
 //	file ──▸ decode ──▸ text ──▸ parseRows ──▸ rows of cells
-//	         package textfile    comma, semicolon or tab
+//	         package textfile    comma, semicolon, tab or bar
 package csvfile
 
 import (
@@ -31,11 +31,21 @@ type Row struct {
 	Number int // of its first line
 	Cells  []string
 
-	// HasSeparator is set if the line has several cells, even if only one is filled.
-	HasSeparator bool
+	// Width is the number of cells as they are written, with the empty ones at the end.
+	Width int
+	// Quoted has the columns of the cells in quotes, in order.
+	Quoted []int
+	// IsSpaced is set if a space follows a separator, as it follows a comma in a sentence.
+	IsSpaced bool
 	// EmptyStrings has the columns that are written as "". See Options.KeepsEmptyStrings.
 	EmptyStrings []int
 }
+
+// HasSeparator reports whether the line has several cells, even if only one is filled.
+func (r Row) HasSeparator() bool { return r.Width > 1 }
+
+// IsFence reports whether the line begins or ends a code block of Markdown, from which a file may have been copied.
+func (r Row) IsFence() bool { return len(r.Cells) == 1 && strings.HasPrefix(r.Cells[0], "```") }
 
 // Cell returns the cell in a column, or "" if the row has none.
 func (r Row) Cell(column int) string {
@@ -61,6 +71,8 @@ type Options struct {
 
 	// SplitsCRCRLF reads CR CR LF as the ends of two lines. Such a file cannot be edited.
 	SplitsCRCRLF bool
+	// IgnoresBars keeps | from being detected as the separator.
+	IgnoresBars bool
 	// TrimsQuoted removes white space around quoted cells too.
 	TrimsQuoted bool
 	// KeepsEmptyStrings sets Row.EmptyStrings, unless the file quotes every cell. A row that has

@@ -15,6 +15,7 @@ type record struct {
 	line, nextLine int // its first line, and the one after its last
 	cells          []string
 	quoted         []int // the columns of the cells in quotes, in order
+	isSpaced       bool  // as in Row
 }
 
 // trim removes the white space around the unquoted cells, or around all.
@@ -47,7 +48,10 @@ func (s splitter) split(text string) (records []record, _ *Error) {
 		return nil, errSeparator()
 	case s.quotes == "off":
 		for i, line := range strings.Split(text, "\n") {
-			records = append(records, record{line: i + 1, nextLine: i + 2, cells: strings.Split(line, s.separator)})
+			records = append(records, record{
+				line: i + 1, nextLine: i + 2, cells: strings.Split(line, s.separator),
+				isSpaced: strings.Contains(line, s.separator+" "),
+			})
 		}
 		return records, nil
 	}
@@ -68,6 +72,7 @@ func (s splitter) split(text string) (records []record, _ *Error) {
 		}
 		r := record{cells: cells}
 		r.line, _ = reader.FieldPos(0)
+		r.isSpaced = strings.Contains(lines[r.line-1], s.separator+" ")
 		for i, cell := range cells {
 			line, column := reader.FieldPos(i)
 			if written := lines[line-1]; column <= len(written) && written[column-1] == '"' {

@@ -37,6 +37,7 @@ func split(st lang.Import, src []byte) (*csvfile.File, *csvfile.Error) {
 	o := csvfile.Options{
 		Name: st.File, Separator: st.Separator, Encoding: st.Encoding, Quotes: string(st.Quotes),
 		SplitsCRCRLF: format <= 3, TrimsQuoted: format == 2, KeepsEmptyStrings: format > 2 && st.Table != "",
+		IgnoresBars: true,
 	}
 	if format == 2 {
 		o.Encoding = cmp.Or(o.Encoding, guessEncoding(src))

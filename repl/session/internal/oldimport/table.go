@@ -39,7 +39,8 @@ func Table(f *importer.File, st lang.Import, src []byte) *csvfile.Error {
 	hasFence := len(old.lines) < len(file.Rows)
 	old.isDoubleSpaced = old.format > 3 && !hasFence && file.IsDoubleSpaced()
 	f.Header, f.Convert = "on", old.canonicalLines
-	isSeparated := slices.ContainsFunc(old.lines, func(line importer.Line) bool { return line.HasSeparator })
+	f.IsFormat6 = true
+	isSeparated := slices.ContainsFunc(old.lines, importer.Line.HasSeparator)
 	f.HasCommas = (isSeparated && file.Separator == ",") || old.format == 2
 	f.MayPutDayFirst = old.format > 3 && ((isSeparated && file.Separator == ";") || st.Decimal == "comma")
 	if old.format == 2 {
@@ -81,7 +82,7 @@ func (f *tableFile) countTitlesAboveData(numTitles int) int {
 	for n > 0 && !f.followsEmptyRow(f.lines[n]) {
 		n--
 	}
-	for f.format > 3 && n < numTitles && !f.lines[n].HasSeparator {
+	for f.format > 3 && n < numTitles && !f.lines[n].HasSeparator() {
 		n++
 	}
 	return n
@@ -136,7 +137,7 @@ func (f *tableFile) withoutFootnotes(body []importer.Line) []importer.Line {
 	if i := slices.IndexFunc(body[first:], f.startsFootnotes); i >= 0 {
 		end = first + i
 	}
-	for f.format > 2 && end > first && !body[end-1].HasSeparator {
+	for f.format > 2 && end > first && !body[end-1].HasSeparator() {
 		end--
 	}
 	return body[:end]
