@@ -27,8 +27,9 @@ import (
 // JSONB, but an integer is no DATE, BOOL or TEXT. As a DATE, TIME or TIMESTAMP, a time.Time has the date and the
 // clock of its own location. Text must be UTF-8 without NUL.
 //
-// Unlike with pgx, a number in an expression keeps its fraction, and an argument whose place implies no type, as
-// in SELECT $1, has its own. That is the type of what database/sql converts it to, as for a pointer or sql.NullString:
+// Unlike with pgx, a number keeps its own type where a number is expected. So an INT column rounds a float, and
+// refuses NaN. An argument whose place implies no type, as in SELECT $1, keeps its own too. That is the type of what
+// database/sql converts it to, as for a pointer or sql.NullString:
 //
 //	nil, nil pointer, nil []byte   NULL
 //	string                         TEXT

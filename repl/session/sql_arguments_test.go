@@ -180,6 +180,39 @@ func TestArgumentsTakeTypesFromPlaces(t *testing.T) {
 	})
 }
 
+func TestFloatForIntegerIsRoundedOrRefused(t *testing.T) {
+	price := 19.99
+	inBothDialects(t, func(p *program) {
+		p.must("", "CREATE TABLE t (id INT PRIMARY KEY, n INT, list BIGINT[], x NUMERIC)")
+		p.must("", "PREPARE add AS INSERT INTO t (id, n) VALUES ($1, $2)")
+		for id, write := range []string{
+			"INSERT INTO t (id, n) VALUES ($1, $2)",
+			"INSERT INTO t (id, n) SELECT $1, $2",
+			"INSERT INTO t (id, n) VALUES ($1, $2::int)",
+			"EXECUTE add($1, $2)",
+			"UPDATE t SET n = $2 WHERE id = $1 - 4",
+		} {
+			for _, f := range []any{math.NaN(), math.Inf(1), 1e30, new(float32(1e30))} {
+				if r, _ := p.ExecuteSQL("", write, id, f); r.Error == nil || r.Error.Code != "TYPE" {
+					p.Errorf("%s: got %v, want TYPE", r.Statement, r.Error)
+				}
+			}
+			p.must("", write, id, price*100)
+		}
+		p.wantRows("(1999, 4)", "SELECT n, count(*) FROM t GROUP BY n")
+		p.wantRows("(0)", "SELECT count(*) FROM t WHERE id = $1", 1.5)
+
+		p.must("", "UPDATE t SET list = $1, x = $2", []float64{2, 1e10}, price)
+		p.wantRows("(10000000000, 19.99)", "SELECT list[2], x FROM t WHERE id = ANY($1)", []float64{1})
+		for _, f := range []float64{1.5, math.NaN()} {
+			if r, _ := p.ExecuteSQL("", "UPDATE t SET list = $1", []float64{f}); r.Error == nil {
+				p.Errorf("%s succeeds", r.Statement)
+			}
+		}
+		p.checkReplays("SELECT * FROM t ORDER BY id")
+	})
+}
+
 func TestParametersAreOperands(t *testing.T) {
 	inBothDialects(t, func(p *program) {
 		p.must("", "CREATE TABLE t (id INT PRIMARY KEY, s TEXT)")

@@ -67,7 +67,10 @@ func (a Argument) keepsOwnType(place types.Kind, isAssigned bool) bool {
 		return true
 	case a.ownErr != nil:
 		return false
-	case own == place && own != types.Text, own == types.Int && place.IsNumber():
+	case own == place && own != types.Text:
+		return true
+	// SQL rounds a float for an integer, and refuses one that is out of range. pgx would truncate either.
+	case own.IsNumber() && place.IsNumber():
 		return true
 	case isAssigned, own == types.Text, own == types.Bytea, place == types.JSON, place == types.JSONB:
 		return false
@@ -77,7 +80,7 @@ func (a Argument) keepsOwnType(place types.Kind, isAssigned bool) bool {
 	case own == types.Interval:
 		return !place.IsNumber()
 	}
-	// SELECT $1 implies text too, and pgx would truncate the 1.5 for qty * $1.
+	// SELECT $1 implies text too.
 	return true
 }
 
@@ -87,7 +90,12 @@ func encode(value any, place types.Type) (types.Value, error) {
 	if raw, isBytes := value.([]byte); isBytes && place.Kind == types.UUID && len(raw) == 16 {
 		value = [16]byte(raw)
 	}
-	text, err := pgtype.NewMap().Encode(place.OID(), pgtype.TextFormatCode, value, []byte{})
+	oid := place.OID()
+	// For an array of integers, pgx would truncate each float. With all its digits, SQL refuses a fraction.
+	if place.Elem.Class() == types.Int {
+		oid = types.ArrayOf(types.Numeric).OID()
+	}
+	text, err := pgtype.NewMap().Encode(oid, pgtype.TextFormatCode, value, []byte{})
 	switch {
 	case err != nil:
 		return types.Value{}, fmt.Errorf("this %T cannot be converted to %v. Convert it in Go first", value, place)
