@@ -292,3 +292,27 @@ func TestOutcomeOfLargeCluster(t *testing.T) {
 		}
 	}
 }
+
+// Once the nodes have forgotten a transaction, Outcome takes what was reported to its client. A search of the logs
+// would allocate for each record that it decodes.
+func TestOutcomeOfForgottenTxnSearchesNothing(t *testing.T) {
+	c, err := New(Options{KeepOutcomes: true})
+	noError(t, err)
+	committed, err := c.Begin(TxnOptions{})
+	noError(t, err, committed.Put("a", "1"), committed.Put("z", "1"))
+	_, err = committed.Commit()
+	noError(t, err)
+	aborted, err := c.Begin(TxnOptions{})
+	noError(t, err, aborted.Put("a", "2"), aborted.Rollback())
+	for range 20 {
+		overwriteAll(t, c, 200)
+	}
+	for id, want := range map[uint64]string{committed.ID(): view.OutcomeCommitted, aborted.ID(): view.OutcomeAborted} {
+		var got string
+		allocs := testing.AllocsPerRun(1, func() { got = c.Outcome(id) })
+		allocsOfSearch := testing.AllocsPerRun(1, func() { _, _ = c.Status(id) })
+		if got != want || allocs >= allocsOfSearch {
+			t.Errorf("got %s with %v allocations, want %s with fewer than %v", got, allocs, want, allocsOfSearch)
+		}
+	}
+}

@@ -138,7 +138,8 @@ func isLarge(n *node.Node) bool {
 
 // Outcome returns Status(id, active).Outcome, for a caller that asks until the outcome is known.
 // Status reads every log and every version, so on a large cluster Outcome first tries the nodes'
-// transaction tables. If they know nothing, it reports OutcomeUnknown until all nodes are up.
+// transaction tables. If they know nothing, it reports OutcomeUnknown until all nodes are up. The nodes
+// soon forget a transaction that has ended, so it then tries the outcome that was reported to the client.
 func (st *Store) Outcome(id base.TxnID, active bool) string {
 	ev := evidence{active: active}
 	for _, n := range st.World.Members() {
@@ -162,7 +163,27 @@ func (st *Store) Outcome(id base.TxnID, active bool) string {
 	case ev.nodeDown, ev.inFlight:
 		return view.OutcomeUnknown
 	}
+	switch st.reportedOutcome(id) {
+	case check.Committed:
+		return view.OutcomeCommitted
+	case check.Aborted:
+		return view.OutcomeAborted
+	}
 	return st.Status(id, active).Outcome
+}
+
+// reportedOutcome returns the outcome that was reported to the client of a transaction, or check.Open if that is not
+// recorded. It is check.Open too if the logs may show a partial commit: if each range commits alone, or under
+// three-phase commit.
+func (st *Store) reportedOutcome(id base.TxnID) check.Outcome {
+	if st.outcomes == nil || st.parts[id] != nil {
+		return check.Open
+	}
+	row := st.outcomes.read(st.Reserved.Serial(id))
+	if row.phases == 3 {
+		return check.Open
+	}
+	return row.outcome
 }
 
 // gatherEvidence collects evidence from all nodes. It also lists the transaction's log records in
