@@ -98,6 +98,8 @@ func (s shop) otherStatements() []applicationQuery {
 			"JOIN products p ON p.id = i.product_id JOIN customers c ON c.id = o.customer_id GROUP BY 1"},
 		{name: "all-rows", text: "SELECT * " + joinedOrders + "ORDER BY o.id"},
 		{name: "page", text: "SELECT * " + joinedOrders + "ORDER BY o.id LIMIT 25"},
+		{name: "page-having", text: "SELECT c.id, count(o.id) FROM customers c LEFT JOIN orders o ON o.customer_id = c.id " +
+			"GROUP BY c.id HAVING count(o.id) > 1 ORDER BY 1 LIMIT 20"},
 		{name: "filtered", text: "SELECT o.id " + joinedOrders + "WHERE c.country = 'country3' AND o.status = 'new'"},
 		{name: "distinct", text: "SELECT DISTINCT c.country FROM customers c JOIN orders o ON o.customer_id = c.id"},
 		{name: "two-left", text: "SELECT c.country, count(i.id) FROM customers c " +

@@ -16,18 +16,23 @@ import (
 // the history of a small table show which rows were read.
 const minSkippedRows = 32
 
-// demand links a scan to the limit above it. Its zero value knows of none.
+// demand links a scan or a join to the limit above it. Its zero value knows of none.
 type demand struct {
 	by *limit
 	// isDirect is set if the operators in between pass each row on, and compute nothing that can fail.
 	isDirect bool
 	// isBelowSort is set if one of them sorts, unless the scan's Order makes that needless.
 	isBelowSort bool
+	// isUnpredictable is set if the rows that the LIMIT still wants do not show when it stops its input: one of
+	// the operators holds rows back or makes several of one, or a further LIMIT is above it.
+	isUnpredictable bool
+	// isBelowGroup is set if the LIMIT counts groups of rows.
+	isBelowGroup bool
 }
 
 // passDemand passes d down to the scan that supplies o with rows, if o takes them only as it needs them.
 func passDemand(o operator, d demand) {
-	indirect := demand{by: d.by}
+	indirect := demand{by: d.by, isUnpredictable: d.isUnpredictable, isBelowGroup: d.isBelowGroup}
 	switch o := o.(type) {
 	case *scan:
 		o.demand = d
@@ -36,11 +41,14 @@ func passDemand(o operator, d demand) {
 		d.isDirect = d.isDirect && !slices.ContainsFunc(o.Outputs, isComputed)
 		passDemand(o.input.operator, d)
 	case *sorter:
-		if d.isBelowSort = true; o.FollowsScan {
+		d.isBelowSort, d.isUnpredictable = true, true
+		if o.FollowsScan {
 			passDemand(o.input, d)
 		}
 	case *group:
 		if o.isStreaming {
+			indirect.isUnpredictable = d.isUnpredictable || d.isBelowGroup
+			indirect.isBelowGroup = true
 			passDemand(o.input.operator, indirect)
 		}
 	case *filter:
@@ -49,8 +57,12 @@ func passDemand(o operator, d demand) {
 		passDemand(o.input.operator, indirect)
 	case *distinct:
 		passDemand(o.input, indirect)
-	case *join:
+	case *limit:
 		o.isBelowLimit = true
+	case *join:
+		o.demand = indirect
+		// All rows that come of one left row are in one group, however many they are.
+		indirect.isUnpredictable = d.isUnpredictable || !d.isBelowGroup
 		passDemand(o.left, indirect)
 	}
 }

@@ -33,7 +33,7 @@ type join struct {
 
 	ahead *rowsAhead // see readAhead
 	hashTrial
-	isBelowLimit bool
+	demand demand
 	// hasFailed is set if a condition has failed on a row that the lookups need not reach. They then go on.
 	hasFailed bool
 	// probes is that of the right side. After a swap, leftProbes takes its place. Both may be nil.
@@ -144,12 +144,16 @@ func (j *join) match(r *Executor) bool {
 		if r.halted {
 			return false
 		}
-		if !j.isBuilt || j.hasTooManyPairs() {
+		first := 0
+		if j.isBuilt {
+			first = int(j.chains.get(r, key)[0])
+		}
+		if !j.isBuilt || j.hasTooManyPairs() || j.mayReachLimit(first) {
 			j.lookup = r.open(j.Lookup)
 			return j.lookup.next(r)
 		}
 		j.probes.add(r, key, noWitness)
-		j.candidate = int(j.chains.get(r, key)[0])
+		j.candidate = first
 	}
 	for j.candidate > 0 && r.tick() {
 		c := &j.rows[j.candidate-1]

@@ -108,8 +108,7 @@ func (j *join) maybeStartTrial(r *Executor) {
 		return
 	}
 	lookup := j.Lookup.(*plan.Scan)
-	// A LIMIT can stop a lookup between two matches, and CHECK then ignores the later ones.
-	if j.isBelowLimit && !lookup.IsPointLookup() {
+	if j.isBelowLimit() && j.demand.isUnpredictable {
 		return
 	}
 	// The filter of a lookup has all conditions of the join.
@@ -120,4 +119,32 @@ func (j *join) maybeStartTrial(r *Executor) {
 		j.setRight(r, s)
 		j.sizeProbes(j.probes)
 	}
+}
+
+// isBelowLimit reports whether a LIMIT may stop a lookup between two matches. CHECK then ignores the later ones, but
+// it counts all the matches in a hash table.
+func (j *join) isBelowLimit() bool {
+	l := j.demand.by
+	return l != nil && l.count >= 0 && !j.Lookup.(*plan.Scan).IsPointLookup()
+}
+
+// mayReachLimit reports whether the LIMIT may take its last row from the current left row, whose candidates in the hash
+// table begin at first. A join on trial looks such a row up, so that CHECK counts what it would without the trial.
+func (j *join) mayReachLimit(first int) bool {
+	if !j.isOnTrial || !j.isBelowLimit() {
+		return false
+	}
+	var numRows int64
+	for i := first; i > 0; i = j.rows[i-1].next {
+		numRows++
+	}
+	if j.Kind == "LEFT" {
+		numRows = max(numRows, 1)
+	}
+	// A group is complete at the first row of the next, and all matches of a left row are in one group.
+	if j.demand.isBelowGroup {
+		numRows = min(numRows, 1)
+	}
+	l := j.demand.by
+	return numRows-l.offset >= l.count
 }

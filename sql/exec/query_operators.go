@@ -198,6 +198,7 @@ type limit struct {
 	count, offset int64 // what remains of them; count is -1 without a LIMIT
 	numTaken      int   // the rows of input so far, those that OFFSET has skipped included
 	isStarted     bool
+	isBelowLimit  bool
 }
 
 // evalLimit evaluates LIMIT and OFFSET. count is -1 for no limit.
@@ -223,7 +224,7 @@ func (l *limit) next(r *Executor) bool {
 	if !l.isStarted {
 		l.count, l.offset = r.evalLimit(l.Limit)
 		l.isStarted = !r.halted
-		passDemand(l.input, demand{by: l, isDirect: true})
+		passDemand(l.input, demand{by: l, isDirect: true, isUnpredictable: l.isBelowLimit})
 	}
 	for !r.halted && l.count != 0 && l.input.next(r) {
 		l.numTaken++

@@ -172,3 +172,47 @@ func TestRecheckAfterSemiJoin(t *testing.T) {
 		}
 	})
 }
+
+// Each of these pages has 30 rows, and stops its join at the first of the two rows of p whose i is 61.
+var pagedJoins = []string{
+	"SELECT c.id, count(p.v) FROM c LEFT JOIN p ON p.i = c.id GROUP BY c.id HAVING c.id % 2 = 0 ORDER BY 1 LIMIT 30",
+	"SELECT c.id, count(p.v) FROM c JOIN p ON p.i = c.id GROUP BY c.id ORDER BY 1 LIMIT 30 OFFSET 30",
+	"SELECT c.id, p.v FROM c JOIN p ON p.i = c.id AND p.u % 2 = 1 ORDER BY c.id LIMIT 30 OFFSET 1",
+	"SELECT c.id, p.v FROM c LEFT JOIN p ON p.i = c.id ORDER BY c.id LIMIT 30 OFFSET 31",
+}
+
+// CHECK must count the same rows on the server, which makes a trial, as in a script, which looks each row up.
+func TestPagedJoinDependsOnWhatLookupsRead(t *testing.T) {
+	for _, query := range pagedJoins {
+		for change, want := range map[string]bool{
+			"UPDATE p SET v = 2 WHERE id = 31":  true,
+			"INSERT INTO p VALUES (300, 1, 59)": true,
+			"INSERT INTO p VALUES (300, 1, 60)": true,
+			"UPDATE p SET v = 2 WHERE id = 61":  true,
+			"UPDATE p SET v = 2 WHERE id = 201": false,
+			"INSERT INTO p VALUES (300, 1, 61)": false,
+			"UPDATE p SET v = 2 WHERE id = 63":  false,
+		} {
+			for name, withStore := range sqlStores {
+				withStore(t, func(s sqlStore) {
+					s.run("a", createParents(150)+"; INSERT INTO p VALUES (201, 1, 61, 1)")
+					if got := s.hasWriteSkew(s.begin, query, change); got != want {
+						t.Errorf("%s: %s, and %s: cycle %v", name, query, change, got)
+					}
+				})
+			}
+		}
+	}
+}
+
+func TestPagedJoinReadsItsInnerTableOnTrial(t *testing.T) {
+	withDB(t, "", database.Config{}, func(db *testDB) {
+		c := db.connect()
+		c.script(createParents(150) + " => INSERT")
+		for _, query := range pagedJoins {
+			if n := db.messagesOf(c, "SELECT count(*) FROM ("+query+") page => 30"); n > 60 {
+				t.Errorf("%s takes %d messages", query, n)
+			}
+		}
+	})
+}
