@@ -40,6 +40,22 @@ var formatCases = map[saveformat.Rule][]formatCase{
 	saveformat.ImportOfFormat5: {
 		{5, `IMPORT f.csv INTO t DATA ",a\nx,1\ny,2\nz,3"`, "SELECT count(*) FROM t", "2", "3"},
 	},
+	saveformat.ImportOfFormat6: {
+		{6, `IMPORT f.csv INTO t DATA "# In March, by hand\nitem,qty\nbolt,5\nnut,6"`, "SELECT count(*) FROM t", "3", "2"},
+		{6, `IMPORT f.csv HEADER ON DATA "# In March, by hand\nitem,qty\nbolt,5"`, "GET item", "qty", "NIL"},
+		{6, `IMPORT f.csv INTO t DATA "# name,n\nann,absent\nbob,4"`, "TABLES", "ROWS 1", "ROWS 0"},
+		{6, `IMPORT f.csv INTO t DATA "name,p\nann,0.9\nbob,8.3e-05"`, "SELECT max(p) FROM t", "8.3e-05", "0.9"},
+		{6, `IMPORT f.csv INTO t DATA "name,n\nann,9\nbob,NA\ncat,10"`, "SELECT max(n) FROM t", "NA", "10"},
+		{6, "CREATE TABLE t (id INT, p NUMERIC);\n" + `IMPORT f.csv INTO t DATA "1;1.234e-05"`,
+			"SELECT count(*) FROM t", "0", "1"},
+		{6, "CREATE TABLE t (id INT, day DATE);\n" + `IMPORT f.csv INTO t DATA "1,01/02/2024"`,
+			"SELECT count(*) FROM t WHERE day = '2024-01-02'", "1", "0"},
+		{6, `IMPORT f.csv INTO t DATA "name,note\nbob\nann,x\ncat"`, "SELECT count(*) FROM t", "2", "3"},
+		{6, `IMPORT f.csv INTO t HEADER ON DATA "a|b\n1|4"`, "SELECT b FROM t", "ERROR NO_SUCH_COLUMN", "4"},
+		{6, `IMPORT f.csv DATA "a|1\nb|2"`, "GET b", "NIL", "2"},
+		{6, `IMPORT f.csv INTO t DATA "a,b,,\n1,2,,note"`, "TABLES", "ROWS 0", "ROWS 1"},
+		{6, `IMPORT f.csv INTO t DATA "\"a\";\"b\"\n\"1\";5;6\n\"2\";7;8"`, "TABLES", "ROWS 0", "ROWS 1"},
+	},
 	saveformat.ResetDropsInvariants: {
 		{4, "INVARIANT none SUM PREFIX a = 0\nRESET", "PUT a 1", "OK", "ERROR INVARIANT"},
 	},
@@ -69,7 +85,7 @@ var formatCases = map[saveformat.Rule][]formatCase{
 // Each run ends in the same way after BACK has replayed it, and when it has been saved again, once and twice.
 func TestRulesOfFormats(t *testing.T) {
 	for rule := range saveformat.NumRules {
-		if formatCases[rule] == nil && rule != saveformat.ImportOfFormat6 {
+		if formatCases[rule] == nil {
 			t.Errorf("rule %d has no case", rule)
 		}
 		for _, c := range formatCases[rule] {

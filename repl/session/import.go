@@ -9,6 +9,7 @@ import (
 	"conclave/engine/view"
 	"conclave/explain/txnname"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/retry"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
@@ -96,7 +97,7 @@ func (s *Sessions) readImport(call *callState, st lang.Import) *journal.Import {
 		}
 	}()
 	if st.Table != "" {
-		got.Parsed, got.Err = readTableFile(st, src, call.client.conn.Env.Zone)
+		got.Parsed, got.Err = readTableFile(st, s.format, src, call.client.conn.Env.Zone)
 		return got
 	}
 	if st.Decimal != "" || st.Dates != "" {
@@ -104,7 +105,7 @@ func (s *Sessions) readImport(call *callState, st lang.Import) *journal.Import {
 			Advise("Leave out DECIMAL and DATES, or add INTO and a table.")
 		return got
 	}
-	table, parseErr := readPairs(st, src)
+	table, parseErr := readPairs(st, s.format, src)
 	if parseErr != nil {
 		got.Err = importError(st, src, parseErr)
 		return got
@@ -124,23 +125,24 @@ func (s *Sessions) readImport(call *callState, st lang.Import) *journal.Import {
 }
 
 // readPairs parses the file of an IMPORT of keys.
-func readPairs(st lang.Import, src []byte) (*sheet.Table, *sheet.Error) {
+func readPairs(st lang.Import, format saveformat.Number, src []byte) (*sheet.Table, *sheet.Error) {
 	if _, isOld := oldimport.Format(st); !isOld {
-		return sheet.Read(src, optionsOf(st))
+		return sheet.Read(src, optionsOf(st, format))
 	}
 	converted, err := oldimport.Keys(st, src)
 	if err != nil {
 		return nil, (*sheet.Error)(err)
 	}
-	options := optionsOf(converted)
-	options.IsFormat6 = true
+	options := optionsOf(converted, format)
+	options.IsFormat6 = true // also if the statement has chosen the old rules by an option
 	return sheet.Read([]byte(converted.Data), options)
 }
 
-func optionsOf(st lang.Import) sheet.Options {
+func optionsOf(st lang.Import, format saveformat.Number) sheet.Options {
 	return sheet.Options{
 		File: st.File, Prefix: st.Prefix, Header: string(st.Header), Separator: st.Separator,
 		Encoding: st.Encoding, Quotes: string(st.Quotes), Decimal: string(st.Decimal), IsCanonical: st.IsCanonical,
+		IsFormat6: format.Has(saveformat.ImportOfFormat6),
 	}
 }
 

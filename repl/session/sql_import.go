@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/oldimport"
@@ -47,7 +48,9 @@ func tableName(catalog *catalog.Catalog, c *client, name string) string {
 }
 
 // readTableFile parses the file of an IMPORT INTO. zone is the session's time zone.
-func readTableFile(st lang.Import, src []byte, zone *time.Location) (*importer.File, *Error) {
+func readTableFile(
+	st lang.Import, format saveformat.Number, src []byte, zone *time.Location,
+) (*importer.File, *Error) {
 	if st.Prefix != "" {
 		return nil, errs.New(errcode.Syntax, "a table's keys start with its name.").Advise("Leave out PREFIX.")
 	}
@@ -63,7 +66,7 @@ func readTableFile(st lang.Import, src []byte, zone *time.Location) (*importer.F
 	if _, isOld := oldimport.Format(st); isOld {
 		parseErr = (*sheet.Error)(oldimport.Table(file, st, src))
 	} else {
-		file.Grid, parseErr = sheet.ReadGrid(src, optionsOf(st))
+		file.Grid, parseErr = sheet.ReadGrid(src, optionsOf(st, format))
 	}
 	if parseErr != nil {
 		return nil, importError(st, src, parseErr)
