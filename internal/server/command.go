@@ -23,7 +23,7 @@ func Command() *command.Command {
 		Help: `Serves a cluster over the PostgreSQL protocol, or with --upstream relays to
 your own server, and prints its URL. A PROGRAM runs with DATABASE_URL and the
 PG* variables set. The exit code is the program's, or 1 for a possible duplicate
-or a fault that never fired (unless --strict=false). To test retry code:
+or an unfired fault, or 2 for a retry that cannot be checked. To test retries:
   conclave serve --upstream postgres://localhost/shop_test \
       --fault 'disconnect-committed 10%' -- pytest
 A FAULT is a kind, then ONCE (the default), EVERY n or n%, and then optionally
@@ -58,7 +58,7 @@ func defineFlags(opts *Options, f *flag.FlagSet) {
 		return nil
 	})
 	f.Func("setup", "run a shell `COMMAND` before arming faults; repeatable", flagvalue.List(&opts.Setup))
-	f.BoolFunc("strict", "exit with 1 on a possible duplicate or unfired fault", func(v string) error {
+	f.BoolFunc("strict", "exit with 1 or 2 as above; the default with a PROGRAM", func(v string) error {
 		isStrict, err := strconv.ParseBool(v)
 		opts.Strict = &isStrict
 		return err

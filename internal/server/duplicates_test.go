@@ -7,6 +7,8 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -15,6 +17,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"conclave/internal/server/child"
 	"conclave/internal/server/fault"
 	"conclave/repl"
 	"conclave/util/testutil/pgtest"
@@ -31,9 +34,12 @@ INSERT INTO jobs (id) VALUES (1), (2), (3)`
 
 // The verdicts on a program.
 const (
-	passes = "passes"
-	fails  = "fails"
+	passes       = "passes"
+	fails        = "fails"
+	hasNoVerdict = "has no verdict"
 )
+
+var exitCodes = map[string]int{passes: 0, fails: 1, hasNoVerdict: 2}
 
 // retrier is a program with a retry loop. The first commit of its first request is hidden from it.
 type retrier struct {
@@ -72,8 +78,10 @@ const (
 	orIgnore = " ON CONFLICT DO NOTHING?"
 	findKey  = "SELECT 1 FROM payments WHERE key = {key}"
 	record   = "INSERT INTO ledger (n) VALUES (30)"
-	upsert   = "INSERT INTO accounts (id, balance) VALUES "
-	onID     = " ON CONFLICT (id) DO UPDATE SET balance = "
+	collect  = "UPDATE accounts SET balance = balance + (SELECT count(*) FROM jobs WHERE state = 'new'), seen = now() " +
+		"WHERE id = 1"
+	upsert = "INSERT INTO accounts (id, balance) VALUES "
+	onID   = " ON CONFLICT (id) DO UPDATE SET balance = "
 )
 
 var correctRetriers = []retrier{
@@ -121,12 +129,19 @@ var correctRetriers = []retrier{
 	{name: "ignored table", script: "UPDATE accounts SET plan = 'pro'; " + record, ignore: "public.Ledger"},
 	{name: "ignored column", script: "UPDATE accounts SET plan = 'pro', version = version + 1", ignore: "accounts.version",
 		wantText: "Its only certain repetitions are those of --ignore."},
-	{name: "minus zero", script: "UPDATE accounts SET balance = balance - 0", wantText: "show no certain repetition"},
+	{name: "minus zero", script: "UPDATE accounts SET balance = balance - 0", wantUpstream: hasNoVerdict},
 	{name: "negative default", script: "UPDATE accounts SET balance = COALESCE(balance, -1)"},
 	{name: "settlement", script: "UPDATE accounts SET balance = balance + version, version = 0"},
 	{name: "guard by CASE",
 		script: "UPDATE accounts SET balance = CASE WHEN plan IS NULL THEN balance - 30 ELSE balance END, plan = 'pro'"},
-	{name: "upsert that adds zero", script: upsert + "(7, 0)" + onID + "accounts.balance + excluded.balance"},
+	{name: "upsert that adds zero", script: upsert + "(7, 0)" + onID + "accounts.balance + excluded.balance",
+		wantUpstream: hasNoVerdict},
+	{name: "settlement of deleted rows", script: collect + "; DELETE FROM jobs WHERE id > 0"},
+	{name: "settlement in WITH", script: "WITH gone AS (DELETE FROM jobs WHERE id > 0 RETURNING id) " +
+		"UPDATE accounts SET balance = balance + (SELECT count(*) FROM gone), seen = now() WHERE id = 1"},
+	{name: "settlement of marked rows", script: collect + "; UPDATE jobs SET state = 'done' WHERE state = 'new'",
+		want: hasNoVerdict},
+	{name: "ignored arithmetic", script: "UPDATE accounts SET version = version + id", ignore: "accounts.version"},
 }
 
 var wrongRetriers = []retrier{
@@ -144,6 +159,16 @@ var wrongRetriers = []retrier{
 	{name: "names of an ORM",
 		script: `UPDATE public."accounts" AS a SET "balance" = (a."balance" - 30) WHERE (a."id" = 1 AND a.balance >= 30)`},
 	{name: "upsert that adds", script: upsert + "(7, 5)" + onID + "accounts.balance + excluded.balance"},
+	{name: "upsert without columns", wantUpstream: hasNoVerdict,
+		script: "INSERT INTO accounts VALUES (7, 5)" + onID + "accounts.balance + excluded.balance"},
+	{name: "two constants", script: "UPDATE accounts SET balance = balance - 30 - 1", wantUpstream: hasNoVerdict},
+	{name: "a fee that is set again", script: "UPDATE accounts SET balance = balance - version, version = 1",
+		wantUpstream: hasNoVerdict},
+	{name: "a subquery whose rows are not all deleted", wantUpstream: passes,
+		script: "UPDATE accounts SET balance = balance - (SELECT count(*) FROM jobs); DELETE FROM jobs WHERE id = 1"},
+	{name: "GREATEST", script: "UPDATE accounts SET balance = greatest(balance - 30, 0)", wantUpstream: hasNoVerdict},
+	{name: "price by a subquery", wantUpstream: hasNoVerdict, wantText: "--ignore accounts.balance",
+		script: "UPDATE accounts SET balance = balance - (SELECT id FROM jobs WHERE id = 3) WHERE id = 1"},
 	{name: "parameter with casts",
 		script: "UPDATE accounts SET balance = (COALESCE(accounts.balance, 0)::int - CAST({request} AS int)) WHERE id = 1"},
 	{name: "append", script: "UPDATE jobs SET state = state || '!' WHERE id = 1"},
@@ -170,7 +195,8 @@ var wrongRetriers = []retrier{
 	{name: "another column is ignored", script: debit, ignore: "accounts.version"},
 	{name: "EXECUTE", script: "PREPARE pay (int) AS UPDATE accounts SET balance = balance - $1 WHERE id = 1; EXECUTE pay (30)"},
 	{name: "upsert of what was read", script: read + "; " + upsert + "(1, {less})" + onID + "excluded.balance", wantUpstream: passes},
-	{name: "update in WITH", script: "WITH u AS (" + debit + " RETURNING balance) SELECT balance FROM u", wantUpstream: passes},
+	{name: "update in WITH", script: "WITH u AS (" + debit + " RETURNING balance) SELECT balance FROM u",
+		wantUpstream: hasNoVerdict},
 	// A counter cannot be told from the number of the next request.
 	{name: "counter as a key", script: "INSERT INTO payments VALUES ('p' || {attempt}::int, 30); " + debit, want: passes},
 }
@@ -180,6 +206,38 @@ func TestDuplicates(t *testing.T) { testRetriers(t, nil) }
 func TestDuplicatesWithPostgres(t *testing.T) {
 	url := pgtest.Start(t, nil).URL()
 	testRetriers(t, &url)
+}
+
+func TestExitCodeWithoutAVerdictWithPostgres(t *testing.T) {
+	url := pgtest.Start(t, nil).URL()
+	lostReply, _ := fault.Parse("unknown-committed")
+	const charge = `psql -Xc 'UPDATE t SET n = n - 30 - 1'`
+	for _, test := range []struct {
+		opts Options
+		code int
+		text string
+	}{
+		{Options{}, 2, "--strict=false"},
+		{Options{Strict: new(bool)}, 0, "no verdict: "},
+		{Options{Ignore: []string{"t.n"}}, 0, "those of --ignore"},
+	} {
+		opts := test.opts
+		opts.Upstream = &url
+		opts.Faults = []fault.Fault{lostReply}
+		opts.Setup = []string{`psql -Xc 'DROP TABLE IF EXISTS t; CREATE TABLE t AS SELECT 100 AS n'`}
+		opts.Command = child.Shell(charge + " || " + charge)
+		o := repl.Process(nil)
+		output, err := os.Create(filepath.Join(t.TempDir(), "output"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		o.Stdout, o.Stderr = output, output
+		code := Run(o, opts)
+		output.Close()
+		if text, _ := os.ReadFile(output.Name()); code != test.code || !strings.Contains(string(text), test.text) {
+			t.Errorf("%+v: got %d and\n%s", test, code, text)
+		}
+	}
 }
 
 func testRetriers(t *testing.T, upstream *string) {
@@ -193,10 +251,13 @@ func testRetriers(t *testing.T, upstream *string) {
 				report, got := p.serve(t, upstream), passes
 				if strings.Contains(report.Warnings, "possible duplicate") {
 					got = fails
+				} else if strings.Contains(report.Warnings, "no verdict: ") {
+					got = hasNoVerdict
 				} else if !strings.Contains(report.Warnings, "The rows were not checked") {
 					got = "says nothing"
 				}
-				if got != want || report.Fails != (want == fails) || !strings.Contains(report.Warnings, p.wantText) {
+				hasExitCode := report.Verdict.ExitCode() == exitCodes[want]
+				if got != want || !hasExitCode || !strings.Contains(report.Warnings, p.wantText) {
 					t.Errorf("it %s, want that it %s with %q:\n%s", got, want, p.wantText, report.Warnings)
 				}
 			})

@@ -14,7 +14,7 @@ type term struct {
 	text       string // in lower case if it is a keyword or an unquoted name
 	isConstant bool
 	isNull     bool     // it is a parameter whose value is NULL
-	depth      int      // the number of parentheses and brackets around it
+	depth      int      // the number of parentheses, brackets and CASE ... END around it
 	pieces     []string // of a constant; see piece
 }
 
@@ -44,10 +44,13 @@ func termsOf(st *Statement) terms {
 }
 
 func scanTerms(text string, args []terms) (all terms) {
-	depth := 0
+	depth, openCases := 0, 0
 	for t := range parse.Scan(text, false) {
 		if t.IsSign(")") || t.IsSign("]") {
 			depth--
+		} else if t.IsWord("END") && openCases > 0 {
+			depth--
+			openCases--
 		}
 		n, _ := strconv.Atoi(t.Text) // the number of a parameter
 		switch {
@@ -65,6 +68,9 @@ func scanTerms(text string, args []terms) (all terms) {
 		}
 		if t.IsSign("(") || t.IsSign("[") {
 			depth++
+		} else if t.IsWord("CASE") {
+			depth++
+			openCases++
 		}
 	}
 	return all
@@ -101,6 +107,14 @@ func (ts terms) split(separator string) (parts []terms) {
 		parts = append(parts, ts.before(separator))
 	}
 	return parts
+}
+
+// enclosed returns the terms up to the parenthesis that closes around the first of them.
+func (ts terms) enclosed() terms {
+	if end := slices.IndexFunc(ts, func(t term) bool { return t.depth < ts[0].depth }); end >= 0 {
+		return ts[:end]
+	}
+	return ts
 }
 
 // unwrapped returns the terms without the parentheses that enclose all of them.
