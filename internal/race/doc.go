@@ -21,11 +21,15 @@
 // all sequences advanced, and what then differs is compared less strictly. Any other outcome is a race,
 // unless one of these explains it:
 //
+//	retry.go      no finding: the outcome is serial without the lines that a retry has logged
 //	failure.go    conflict, error: the outcome is serial without a command that reports a failure
 //	queue.go      no finding, or queue: workers with SKIP LOCKED have divided their jobs
 //	reference.go  answer: a command reads after its last write, and the exit codes are serial
 //
 // On the embedded cluster, writers at mixed isolation levels can leave a search without a verdict (levels.go).
+//
+// After a fault that hides a commit, a command that has retried is also compared with a second call of itself
+// (retry.go). If it ends like that call, it gets the warning answer or, if it has undone its change, a fault.
 //
 // A serial outcome can still hide damage in a value that varies. overwrite.go and chain.go look for that in
 // the text and the order of the statements. An assignment that names its own column, as in CASE ... ELSE token

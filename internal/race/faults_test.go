@@ -16,6 +16,8 @@ func TestReportsOnRetries(t *testing.T) {
 		{"retrying toggle", "undoes it, and reports no failure", "idempotency"},
 		{"register", "entry = failed", "idempotency"},
 		{"retrying add 1 5", "idempotency key", "undoes"},
+		{"retrying pay_with_new_key", "mutex.name differs between the attempts", "Give each request"},
+		{"retrying order 1", "Give each request", "differs between the attempts"},
 		{"retrying place_order", "account = NULL, token = ", "undoes"},
 	} {
 		opts := Options{Commands: programs(c.program), Replay: schedule("A:unknown-committed@1")}

@@ -218,6 +218,22 @@ var verdicts = []verdictCase{
 	{name: "locks on two hashed names", kinds: "race",
 		opts: races(`lock_name "hashtextextended('a', 0)"`, `lock_name "hashtextextended('b', 0)"`)},
 
+	{name: "a retry with a log", opts: races("pay_with_log")},
+	{name: "a retry with a log and a late read", kinds: "answer", opts: quickly(races("pay_and_show"))},
+	{name: "a retry with a log and a stale balance", kinds: "race", opts: Options{
+		Commands: programs("pay_from_stale_balance"), Replay: schedule("A2,B,A"),
+	}},
+	{name: "a card is charged in each attempt", kinds: "race", opts: quickly(races("pay_by_card"))},
+	{name: "a refund after a conflict", kinds: "error", opts: quickly(races("pay_or_refund"))},
+	{name: "a failure before the usual last line", kinds: "error",
+		opts: quickly(races("debit 2>/dev/null || echo 'payment failed'; echo done"))},
+	{name: "a retry is declined", kinds: "answer",
+		opts: Options{Commands: programs("logging withdraw_if_funded paid declined"), Only: "faults"}},
+	{name: "a retry admits its doubt", opts: Options{Commands: programs("withdraw_or_doubt"), Only: "faults"}},
+	{name: "a retry switches back", kinds: "fault", opts: Options{Commands: programs("logging switch"), Only: "faults"}},
+	{name: "a lost short code", kinds: "fault", opts: Options{Commands: programs("set_code 999999; true"), Only: "faults"}},
+	{name: "the roll of a die", opts: Options{Commands: programs("retrying set_code 5"), Only: "faults"}},
+
 	{name: "a level that set_config raises", kinds: "error", opts: Options{
 		Commands: programs("raise_level"), Replay: schedule("A1,B,A"),
 	}},

@@ -89,7 +89,11 @@ func (b *baselines) isDueToLateReads(ctx context.Context, r *run, all []*baselin
 	if r.reference.stall != nil || !agreeUpToWrites(r, r.reference, reads) {
 		return false, nil
 	}
-	_, d := b.nearest(r.reference.outcome, all)
+	reference := r.reference.outcome
+	if answers, repeatsLine := b.answersWithoutLogs(r.reference, all); !repeatsLine {
+		reference.Answers = answers
+	}
+	_, d := b.nearest(reference, all)
 	return d.Size() == 0, nil
 }
 

@@ -541,3 +541,47 @@ pay_once() {
     key=$(sql "INSERT INTO mutex VALUES ('key') ON CONFLICT DO NOTHING RETURNING name") || return
     [ -z "$key" ] || add 1 5
 }
+
+# logging is like retrying, but says on standard output that it retries.
+logging() { "$@" 2>/dev/null || { echo 'retrying (attempt 2)'; "$@" 2>/dev/null; }; }
+
+# debit takes 30 from the balance that it reads, or from the balance $1. It fails if another debit overtakes it.
+debit() {
+    printf '%s\n' 'BEGIN ISOLATION LEVEL REPEATABLE READ;' 'SELECT balance FROM accounts WHERE id = 1 \gset' \
+        "UPDATE accounts SET balance = ${1-:balance} - 30 WHERE id = 1;" 'COMMIT;' | script
+}
+pay_with_log() { logging debit && echo paid; }
+pay_and_show() { pay_with_log && sql 'SELECT balance FROM accounts WHERE id = 1'; }
+pay_from_stale_balance() { logging debit "$(sql 'SELECT balance FROM accounts WHERE id = 1')" && echo paid; }
+charge_and_debit() { echo 'card charged' && debit; }
+pay_by_card() { logging charge_and_debit && echo paid; }
+
+# pay_or_refund books a payment first, and takes it back if the debit fails.
+pay_or_refund() { add 2 30 && { debit 2>/dev/null || { add 2 -30; echo refunded; }; } && echo 'done'; }
+
+# withdraw_if_funded prints the answer $1 if it has taken 60, and otherwise $2.
+withdraw_if_funded() {
+    left=$(sql 'UPDATE accounts SET balance = balance - 60 WHERE id = 1 AND balance >= 60 RETURNING balance') || return
+    if [ -n "$left" ]; then echo "$1"; else echo "$2"; fi
+}
+
+# withdraw_or_doubt knows that a retry which finds too little money may have met its own commit.
+withdraw_or_doubt() { withdraw_if_funded paid declined 2>/dev/null || withdraw_if_funded paid unknown; }
+
+# switch turns a flag on or off, and says which.
+switch() {
+    state=$(sql 'UPDATE accounts SET version = 1 - version WHERE id = 1 RETURNING version') || return
+    if [ "$state" = 1 ]; then echo on; else echo off; fi
+}
+
+# set_code stores the next of the numbers 1 to $1 and 0, as if it were random. The initial value is 0.
+set_code() {
+    echo >>"$SCRATCH/codes"
+    sql "UPDATE accounts SET version = $(($(wc -l <"$SCRATCH/codes") % ($1 + 1))) WHERE id = 1"
+}
+
+# pay_with_new_key makes its idempotency key anew in each attempt.
+pay_with_new_key() {
+    key=$(od -An -N8 -tx8 /dev/urandom | tr -d ' ')
+    sql "INSERT INTO mutex VALUES ('$key'); UPDATE accounts SET balance = balance - 30 WHERE id = 1"
+}

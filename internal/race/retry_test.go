@@ -1,0 +1,110 @@
+//go:build unix
+
+package race
+
+import (
+	"strings"
+	"testing"
+
+	"conclave/internal/race/report"
+)
+
+// withLines turns each / in the answers of a run into a line break.
+func withLines(r *run) *run {
+	for _, answer := range r.outcome.Answers {
+		if answer != nil {
+			answer.Stdout = strings.ReplaceAll(answer.Stdout, "/", "\n") + "\n"
+		}
+	}
+	return r
+}
+
+// Each command reads n, adds 1, and prints "card" and "paid". B's first attempt is overtaken by A.
+func TestLogsOfRetries(t *testing.T) {
+	const (
+		read    = "B " + reads + "[0] | "
+		ofA     = "A " + reads + "[0] | A " + writes + " | "
+		ofB     = read + "B " + writes + " "
+		fails   = "B UPDATE t SET n = 1 -> 40001 | "
+		retries = ofA + read + fails + ofB
+	)
+	b := newBaselines([]string{"x", "y"}, map[string]string{
+		"A,B": ofA + ofB + "=> 2 card/paid card/paid", "B,A": ofB + "| " + ofA + "=> 2 card/paid card/paid",
+		"A": ofA + "=> 1 card/paid -", "B": ofB + "=> 1 - card/paid",
+	})
+	for _, base := range b.byOrder {
+		withLines(base.samples[0])
+	}
+	for _, c := range []struct {
+		name, steps, rows, answer string
+		want                      report.Kind
+	}{
+		{"a log", retries, "2", "card/retrying/paid", ""},
+		{"a log at the end", retries, "2", "card/paid/retried", ""},
+		{"a lost update with a log", retries, "1", "card/retrying/paid", report.Race},
+		{"a lost update with a repeated line", retries, "1", "card/retrying/card/paid", report.Race},
+		{"a usual line twice", retries, "2", "card/retrying/card/paid", report.Race},
+		{"a missing line", retries, "2", "card/retrying", report.Race},
+		{"another exit code", retries, "2", "card/retrying/paid!", report.Race},
+		{"an extra line without a retry", ofA + ofB, "2", "card/overdrawn/paid", report.Race},
+		{"a retry that fails too", ofA + read + fails + read + fails, "1", "card/failed/paid", report.Error},
+		{"a retry that writes nothing", ofA + read + fails + read, "1", "card/failed/paid", report.Error},
+		{"a refund", ofA + ofB + "| B DELETE FROM u -> 40001 | B UPDATE t SET n = 0 -> UPDATE 1 ",
+			"1", "card/refunded/paid", report.Error},
+	} {
+		v, err := b.judge(t.Context(), withLines(parseRun(c.steps+"=> "+c.rows+" card/paid "+c.answer)))
+		var got report.Kind
+		if v != nil {
+			got = v.Kind
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, describeVerdict(v, err), c.want)
+		}
+	}
+	// Users have accepted the IDs of races whose causes include an answer with a log.
+	v, err := b.judge(t.Context(), withLines(parseRun(retries+"=> 7 card/paid card/retrying/paid")))
+	if got := describeVerdict(v, err); !strings.HasSuffix(got, "t.n/answer of y") {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestWhatCountsAsARetry(t *testing.T) {
+	const touch = "A UPDATE t SET at = "
+	usual := parseRun("A " + reads + "[0] => 1 ok").of(0)
+	for steps, want := range map[string]bool{
+		"A " + misses + " | A " + misses: true,
+		touch + "'2030-01-01 10:00:00.1' -> 40001 | " + touch + "'2030-01-01 10:00:01.25' -> UPDATE 1":   true,
+		"A SELECT n FROM t WHERE n > 0 -> [1] | A SELECT n FROM t WHERE n > 1 -> [2]":                    false,
+		"A SET TimeZone = 'UTC' -> SET | A SET TimeZone = 'UTC' -> SET":                                  false,
+		"A " + misses + " | A " + misses + " | A DELETE FROM t -> 40001 | A ROLLBACK -> ROLLBACK":        false,
+		"A " + misses + " | A " + misses + " | A DELETE FROM t -> 40001 | A SET TimeZone = 'UTC' -> SET": false,
+	} {
+		if got := parseRun(steps + " => 1 ok").of(0).hasRetried(usual); got != want {
+			t.Errorf("%s: got %t", steps, got)
+		}
+	}
+}
+
+func TestRetriesThatEndLikeASecondCall(t *testing.T) {
+	needPsql(t)
+	const lostReply = "A:unknown-committed@1"
+	for _, c := range []struct {
+		program, schedule string
+		code              int
+		has               string
+	}{
+		{"logging withdraw_if_funded paid declined", lostReply, 0, "answer (warning)"},
+		{"retrying withdraw_if_funded paid declined", lostReply, 0, "this run declined normal paid"},
+		{"logging withdraw_if_funded 200 402", "A:disconnect-committed@1", 0, "answer (warning)"},
+		{"logging switch", lostReply, 1, "undoes it, and reports no failure"},
+		{"logging withdraw_if_funded paid paid", lostReply, 0, "No findings"},
+		{"logging withdraw_if_funded paid declined", "A:unknown-aborted@1", 0, "No findings"},
+		{"withdraw_or_doubt", lostReply, 0, "No findings"},
+		{`logging sql "INSERT INTO mutex VALUES ('ann')" || echo taken`, lostReply, 0, "No findings"},
+	} {
+		code, out, _ := runCommand(t, Options{Commands: programs(c.program), Replay: schedule(c.schedule)})
+		if code != c.code || !strings.Contains(strings.Join(strings.Fields(out), " "), c.has) {
+			t.Errorf("%+v: got %d and\n%s", c, code, out)
+		}
+	}
+}
