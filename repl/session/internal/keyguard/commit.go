@@ -21,6 +21,27 @@ import (
 // A commit can wait, and another can overtake it. Two transactions that are committing to one row must therefore
 // fit in either order, unless the store rules that order out. If they do not fit, the first to begin its commit wins.
 // Like the catalog, the judge is not distributed: it reads the cluster without messages or timestamps.
+//
+// The invariant is that each key that a key-value statement commits has been checked against every schema that can
+// apply to it, by Guard.Admit or by the judge. (Saved runs under saveformat.UncheckedCommits are exempt.) Four
+// predicates decide what the judge may skip. In doubt, each must answer so that the key is checked:
+//
+//   - Catalog.MayOwn is false only if no schema, committed or not, can claim the key. It is asked again at the commit,
+//     because a table may have been created since the write.
+//   - The keys of writer.isBlind include all that key-value statements have written. They also include writes that
+//     have failed or were rolled back, so the value that such a key commits can be that of a SQL statement.
+//   - mayBeSQL therefore spares a table that SQL has written from the checks that SQL's own writes would fail: those of
+//     descriptors, index entries, and rows that bypass an index or a foreign key. That is safe only because Admit has
+//     made those checks, on the same schema, before each key-value statement.
+//   - Catalog.IsNewTo is true if Admit may not have seen the schema. mayBeSQL is then false, and a refusal becomes a
+//     conflict, since the retry will meet the new schema in Admit.
+//
+// For example, T1 runs DEL t/1 and an INSERT into t. Admit passes the DEL, since t has no index. T2 then creates an
+// index on t, and has not committed yet. That schema is new to T1, so the INSERT does not excuse the DEL, which would
+// leave an index entry behind. T1's commit gets a conflict.
+//
+// The values of writer.isBlind err on the same side. checkOrder skips an order only if the store rules it out, and the
+// store does not do so for a blind write. So one blind write of a key makes that key blind, whatever else has written it.
 
 // writer is a transaction whose commit is judged.
 type writer struct {
