@@ -83,11 +83,10 @@ func (s *search) finalChecks(run *runner) []string {
 		return []string{"CHECK"}
 	case failedCheck >= 0:
 		return []string{lang.Canonical(s.program.checks[failedCheck])}
-	case run.inDoubt() != "":
+	case s.stuck.isInDoubt:
 		return []string{"AUTO ON", "ADVANCE 1m", "LOCKS => ROWS 0"}
-	case run.firstBusy() >= 0: // BEGIN fails with BUSY while the session waits
-		name := s.program.threads[run.firstBusy()].session
-		return []string{"AUTO ON", "ADVANCE 1m", name + ": BEGIN => OK"}
+	case s.stuck.session != "": // BEGIN fails with BUSY while the session waits
+		return []string{"AUTO ON", "ADVANCE 1m", s.stuck.session + ": BEGIN => OK"}
 	}
 	return []string{"CHECK"}
 }

@@ -104,7 +104,7 @@ func (s *search) record(w *scriptWriter, path pathWriter, runsOn bool) (c counte
 	case isCheck && last.Error != nil && last.Error.Code == errcode.Invariant:
 		c.violation = strings.TrimSuffix(last.Error.Message, ".")
 		c.account, why = rec.explainInvariant(run)
-	case isCheck, last.Error == nil, !hasSameResults:
+	case isCheck, !s.isViolationShownBy(last.Error), !hasSameResults:
 		c.lines = slices.Concat(rec.lines, ending)
 		return c, false
 	case run.unexpected != nil:
@@ -118,6 +118,12 @@ func (s *search) record(w *scriptWriter, path pathWriter, runsOn bool) (c counte
 	}
 	c.lines = slices.Concat(rec.lines, ending)
 	return c, rec.err == nil
+}
+
+// isViolationShownBy reports whether the error of a counterexample's last statement shows the violation. For a
+// statement that never completes it must be BUSY: the final BEGIN fails in any open transaction.
+func (s *search) isViolationShownBy(err *result.Error) bool {
+	return err != nil && (s.stuck.session == "" || err.Code == errcode.Busy)
 }
 
 // runOn repairs the faults, and lets every message arrive.

@@ -104,6 +104,7 @@ type search struct {
 
 	violation      string // the violation found, or ""
 	violatingState int32  // the violating state
+	stuck          stuck
 	full           bool   // Options.States or Options.Memory was reached
 	stopped        bool
 	needsProbes    bool // deadlock probes were skipped, but one may find a cycle

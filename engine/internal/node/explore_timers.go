@@ -23,7 +23,8 @@ type TimerName struct {
 // it waits for can no longer arrive, and firing it can have an effect:
 //
 //	vote-timeout   no message between coordinator and participant is in flight or held, and the
-//	               request is not in a wait queue
+//	               request is not in a wait queue; or nothing is in flight and it is in a wait-for
+//	               cycle, but its WAITING was lost, so that no probe passes the coordinator
 //	inquiry        for an inquiry: it or its reply was lost; or none is pending, and the
 //	               coordinator is unreachable or does not know the transaction, or a message
 //	               between the two was lost; or a peer that knows the outcome has become reachable.
@@ -238,8 +239,12 @@ func (w *World) replyLost(
 			return true
 		case peer == nil || !peer.participant.IsQueued(t.ID):
 			return true
-		case timerName(e).Timeout == effect.Inquiry && len(inFlight) == 0 && isDeadlocked(t.ID):
-			return true
+		// A resend repeats a lost probe. A coordinator that has missed the WAITING resends nothing, and times out.
+		case len(inFlight) == 0 && isDeadlocked(t.ID):
+			knowsWait := t.WaitsAt(func(at base.RangeID) bool { return at == r })
+			if timerName(e).Timeout == effect.Inquiry || !knowsWait {
+				return true
+			}
 		}
 	}
 	return false
