@@ -31,8 +31,8 @@ var (
 const exhaustiveScripts = 10
 
 // findings is what a search reports or must preserve, as a set of lines: each possible result of
-// each statement, and for each terminal state which COMMITs committed, which nodes are up, whether
-// it is blocked, and the data. If the search found a violation, that is the only line.
+// each statement, the combinations of Options.Together, and for each terminal state which COMMITs committed,
+// which nodes are up or in doubt, whether it is blocked, and the data. If the search found a violation, that is the only line.
 type findings map[string]bool
 
 const violationFound = "a violation"
@@ -67,6 +67,9 @@ func findingsOf(t *testing.T, script string, o Options, tamper func(*search)) (f
 			}
 		}
 	}
+	for key := range s.combinations {
+		found["together "+key] = true
+	}
 	return found, len(s.states)
 }
 
@@ -75,37 +78,80 @@ func describeTerminal(run *runner, e terminal) string {
 	for i := range run.threads {
 		text += fmt.Sprint(" ", run.threads[i].appendCommitted(nil))
 	}
+	for _, n := range run.cluster.NodeViews() {
+		text += fmt.Sprintf(", %d in doubt on %s", n.InDoubt, n.Node)
+	}
 	for _, v := range run.cluster.VersionViews("") {
 		text += fmt.Sprintf(", %s=%s", v.Key, v.Value)
 	}
 	return text
 }
 
-// differences explores a script both ways, and returns the findings of only one search. compared is
-// false if the script is too large.
-func differences(
-	t *testing.T, script string, o Options, tamper func(*search),
-) (lines []string, compared bool) {
+// comparison is the result of exploring a script with and without Options.NoReduction.
+type comparison struct {
+	// differences has the findings of only one search.
+	differences []string
+	// isComplete is false if the script is too large to compare.
+	isComplete bool
+	// isReduced is false if the two searches have as many states, and so were probably the same search.
+	isReduced bool
+}
+
+func compareSearches(t *testing.T, script string, o Options, tamper func(*search)) comparison {
 	t.Helper()
 	o.NoReduction = true
 	want, states := findingsOf(t, script, o, nil)
 	if want == nil {
-		return nil, false
+		return comparison{}
 	}
-	o.NoReduction, o.States = false, 4*o.States
+	o.NoReduction = false
+	o.States *= 4
 	got, reduced := findingsOf(t, script, o, tamper)
 	t.Logf("%d states, reduced to %d; violation: %t", states, reduced, want[violationFound])
+	c := comparison{isComplete: true, isReduced: reduced != states}
 	for _, line := range slices.Sorted(maps.Keys(want)) {
 		if !got[line] {
-			lines = append(lines, "missed: "+line)
+			c.differences = append(c.differences, "missed: "+line)
 		}
 	}
 	for _, line := range slices.Sorted(maps.Keys(got)) {
 		if !want[line] {
-			lines = append(lines, "only in the reduced search: "+line)
+			c.differences = append(c.differences, "only in the reduced search: "+line)
 		}
 	}
-	return lines, true
+	return c
+}
+
+// checkSameFindings requires that both searches of a script end, differ in size, and find the same.
+func checkSameFindings(t *testing.T, script string, o Options) {
+	t.Helper()
+	if c := compareSearches(t, script, o, nil); len(c.differences) > 0 || !c.isReduced {
+		t.Errorf("%+v: complete %t, reduced %t\n%s%s", o, c.isComplete, c.isReduced, script,
+			strings.Join(c.differences, "\n"))
+	}
+}
+
+// checkGeneratedScripts compares the two searches on -compare scripts. Some may be too large, or have nothing to
+// reduce. So it goes on until a quarter of that number have had two complete searches of different sizes.
+func checkGeneratedScripts(t *testing.T, stream uint64, generate func(*rand.Rand) (string, Options)) {
+	t.Helper()
+	maxTried := 5 * *compareScripts
+	numTried, numReduced := 0, 0
+	for ; numTried < *compareScripts || 4*numReduced < *compareScripts; numTried++ {
+		if numTried == maxTried {
+			t.Fatalf("only %d of %d scripts were small enough, and were reduced", numReduced, numTried)
+		}
+		seed := *compareFrom + uint64(numTried)
+		script, o := generate(rand.New(rand.NewPCG(seed, stream)))
+		c := compareSearches(t, script, o, nil)
+		if len(c.differences) > 0 {
+			t.Errorf("seed %d, %+v\n%s%s", seed, o, script, strings.Join(c.differences, "\n"))
+		}
+		if c.isReduced {
+			numReduced++
+		}
+	}
+	t.Logf("%d of %d scripts were compared and reduced", numReduced, numTried)
 }
 
 const (
@@ -127,29 +173,13 @@ func TestSameFindingsOnFixedScripts(t *testing.T) {
 	}
 	for script, o := range cases {
 		o.States = 20_000
-		if lines, compared := differences(t, script, o, nil); len(lines) > 0 || !compared {
-			t.Errorf("%+v, compared %t\n%s%s", o, compared, script, strings.Join(lines, "\n"))
-		}
+		checkSameFindings(t, script, o)
 	}
 }
 
 func TestSameFindingsOnGeneratedScripts(t *testing.T) {
 	t.Parallel()
-	count := 0
-	for i := range uint64(*compareScripts) {
-		seed := *compareFrom + i
-		script, o := generateCase(rand.New(rand.NewPCG(seed, 35)))
-		lines, compared := differences(t, script, o, nil)
-		if len(lines) > 0 {
-			t.Errorf("seed %d, %+v\n%s%s", seed, o, script, strings.Join(lines, "\n"))
-		}
-		if compared {
-			count++
-		}
-	}
-	if t.Logf("compared %d of %d scripts", count, *compareScripts); 3*count < *compareScripts {
-		t.Error("too many scripts were too large")
-	}
+	checkGeneratedScripts(t, 35, generateCase)
 }
 
 // The reductions of two-phase commit also serve the basic protocol, whose aborts are logged and acknowledged,
@@ -172,27 +202,20 @@ func TestSameFindingsUnderBasicAndLocking(t *testing.T) {
 	}
 	for script, o := range cases {
 		o.States = 50_000
-		if lines, compared := differences(t, script, o, nil); len(lines) > 0 || !compared {
-			t.Errorf("%+v, compared %t\n%s%s", o, compared, script, strings.Join(lines, "\n"))
-		}
+		checkSameFindings(t, script, o)
 	}
 	replaced := regexp.MustCompile(`SET (protocol|mode) .*\n| PESSIMISTIC`)
-	for i := range uint64(*compareScripts) {
-		seed := *compareFrom + i
-		random := rand.New(rand.NewPCG(seed, 41))
+	checkGeneratedScripts(t, 41, func(random *rand.Rand) (string, Options) {
 		script, o := generateCase(random)
+		for strings.Contains(script, "REPLICAS") {
+			script, o = generateCase(random)
+		}
 		settings := []string{
 			basic, "SET mode locking\n", basic + "SET mode locking\n",
 			textbook, "SET votes all\n", basic + "SET votes all; SET ask-peers off\n",
 		}[random.IntN(6)]
-		if strings.Contains(script, "REPLICAS") {
-			continue
-		}
-		script = strings.Replace(replaced.ReplaceAllString(script, ""), "\n", "\n"+settings, 1)
-		if lines, _ := differences(t, script, o, nil); len(lines) > 0 {
-			t.Errorf("seed %d, %+v\n%s%s", seed, o, script, strings.Join(lines, "\n"))
-		}
-	}
+		return strings.Replace(replaced.ReplaceAllString(script, ""), "\n", "\n"+settings, 1), o
+	})
 }
 
 // The comparison notices when a reduction is applied although its condition does not hold.
@@ -216,7 +239,7 @@ func TestComparisonDetectsUnsoundReductions(t *testing.T) {
 			func(s *search) { s.reductions.OneWriter = true }},
 	} {
 		c.o.States = 20_000
-		if lines, _ := differences(t, c.script, c.o, c.tamper); len(lines) == 0 {
+		if len(compareSearches(t, c.script, c.o, c.tamper).differences) == 0 {
 			t.Errorf("%s, and the findings are the same", name)
 		}
 	}

@@ -176,11 +176,11 @@ func TestValuesAreTheSameWithoutReduction(t *testing.T) {
 	numCompared := 0
 	check := func(script string, o Options) {
 		o.States = max(*compareStates, 6000)
-		lines, isCompared := differences(t, script, o, nil)
-		if lines != nil {
-			t.Errorf("%+v\n%s\n%s", o, script, strings.Join(lines, "\n"))
+		c := compareSearches(t, script, o, nil)
+		if c.differences != nil {
+			t.Errorf("%+v\n%s\n%s", o, script, strings.Join(c.differences, "\n"))
 		}
-		if isCompared {
+		if c.isReduced {
 			numCompared++
 		}
 	}

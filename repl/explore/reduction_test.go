@@ -102,9 +102,10 @@ func TestReductionIsSound(t *testing.T) {
 		"carol: BEGIN; GET ann; PUT yan 8; COMMIT\n"
 	locking := "CLUSTER NODES 2\nalice: BEGIN; PUT zoe 1; COMMIT\n" +
 		"carol: BEGIN; GET zoe; LOCK zoe; COMMIT\n"
+	validation := twoSites + "SET mode locking\nT1: BEGIN; GET A; GET B; COMMIT\nT2: PUT B 1\n"
 	pairs := "CLUSTER NODES 2\nalice: BEGIN; PUT bob 3; PUT zoe 9; COMMIT\n" +
 		"carol: BEGIN; PUT ann 3; PUT yan 8; COMMIT\n" // either may get the smaller timestamp
-	cases := map[string]Options{transfer: {Crashes: 1}, increments: {}, blind: {}, locking: {}}
+	cases := map[string]Options{transfer: {Crashes: 1}, increments: {}, blind: {}, locking: {}, validation: {}}
 	if testsize.IsFull() {
 		maps.Copy(cases, map[string]Options{
 			pairs: {}, reader: {}, skew: {}, deadlock: {}, disjoint: {},
@@ -135,8 +136,9 @@ func TestSymmetryOfReadersKeepsTheFindings(t *testing.T) {
 	} {
 		whole, _ := compareReduction(t, script, o)
 		o.States = 20_000
-		if lines, _ := differences(t, script, o, nil); len(lines) > 0 || whole == 0 {
-			t.Errorf("%d states\n%s%s", whole, script, strings.Join(lines, "\n"))
+		checkSameFindings(t, script, o)
+		if whole == 0 {
+			t.Errorf("too many states to compare:\n%s", script)
 		}
 	}
 }

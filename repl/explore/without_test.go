@@ -53,13 +53,21 @@ func TestSearchFindsTheHarmOfEachRule(t *testing.T) {
 	}
 }
 
-// A reduction that assumed the missing rule could also hide a result that is no violation.
-func TestSameFindingsWithoutEachRule(t *testing.T) {
+// The reductions rely on the rules, so SET without turns them off. Even if they were on, they would hide the harm
+// of no rule.
+func TestReductionsHideNoMissingRule(t *testing.T) {
 	for _, c := range testsize.Sample(t, omissions, 4) {
-		script := twoSites + "SET without " + c.rule + "\n" + plainTransfer + "r: GET B\n"
-		lines, isCompared := differences(t, script, Options{States: 5000}, nil)
-		if !isCompared || lines != nil {
-			t.Errorf("%s: compared: %t; %s", c.rule, isCompared, strings.Join(lines, "\n"))
+		intact, _ := Read("x.kv", []byte(twoSites+c.script))
+		c.faults.States = 50_000
+		found, _ := findingsOf(t, twoSites+"SET without "+c.rule+"\n"+c.script, c.faults, func(s *search) {
+			if s.reduce || s.reductions.On {
+				t.Errorf("%s: the reductions are on", c.rule)
+			}
+			s.reduce = true
+			s.reductions = intact.reductions(false)
+		})
+		if !found[violationFound] {
+			t.Errorf("%s, %+v: no violation", c.rule, c.faults)
 		}
 	}
 }

@@ -74,6 +74,12 @@ func (r Rules) HeldKeysFree(id base.TxnID, part Range) bool {
 	})
 }
 
+// IsAlone reports whether no transaction other than id holds, awaits or will access any key.
+func (r Rules) IsAlone(id base.TxnID) bool {
+	const writes = true // so that a read conflicts too
+	return !r.conflicts(id, base.Span{}, writes)
+}
+
 // SendIndependent reports whether releasing m from an outbox on node n is independent. Either m
 // goes to another node, so that its delivery is a separate choice, or its local delivery is
 // independent.
