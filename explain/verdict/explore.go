@@ -1,12 +1,24 @@
 package verdict
 
 import (
+	"errors"
 	"fmt"
 
 	"conclave/util/text/phrase"
 )
 
-// This file has the limits of EXPLORE.
+// This file has the limits of EXPLORE, and the words of its refusals.
+
+// ErrNothingToExplore means that a script has no statement after its set-up.
+var ErrNothingToExplore = errors.New("there are no statements to interleave")
+
+// Place names a line of a script. An empty file stands for the user's own run.
+func Place(file string, line int) string {
+	if file == "" {
+		return fmt.Sprintf("line %d of your run", line)
+	}
+	return fmt.Sprintf("%s:%d", file, line)
+}
 
 // SetupTransaction means that an explicit transaction was part of the set-up, which is not explored.
 type SetupTransaction struct {

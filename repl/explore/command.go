@@ -208,59 +208,71 @@ func (p *Program) runInteractive(opts Options, stderr *os.File) (*Report, error)
 		return len(stop) > 0
 	}
 	line := progress.New(stderr)
-	return p.runWithProgress(opts, line.Show, line.Print)
+	if !line.IsShown() {
+		return p.Run(opts)
+	}
+	return p.runWithProgress(opts, watcher{showLine: line.Show, showPreview: line.Print})
 }
 
 // previewDelay is how long a search must have run before a preview is shown. The report of a shorter search
 // would follow its preview at once.
 const previewDelay = 700 * time.Millisecond
 
-// runWithProgress runs a search. It passes progress lines to showLine, and previews to showPreview. Either may
-// be nil.
-func (p *Program) runWithProgress(o Options, showLine, showPreview func(string)) (*Report, error) {
-	printProgress := func(Progress) {}
-	if showLine != nil {
-		printProgress = progressPrinter(showLine)
-		defer showLine("")
-	}
-	began, preview := time.Now(), ""
-	showIfDue := func() {
-		if preview != "" && time.Since(began) >= previewDelay {
-			showPreview(preview)
-			preview = ""
-		}
-	}
-	if showPreview != nil {
-		o.Preview = func(text string) {
-			preview = text
-			showIfDue()
-		}
-	}
-	o.Progress = func(progress Progress) {
-		showIfDue()
-		printProgress(progress)
-	}
-	return p.Run(o)
+// progressInterval is the least time between two reports of progress.
+const progressInterval = 200 * time.Millisecond
+
+// watcher shows a running search. Each of its functions may be nil.
+type watcher struct {
+	// showLine receives a line of progress, and at the end an empty one.
+	showLine    func(string)
+	showStates  func(int)
+	showPreview func(string)
 }
 
-// progressPrinter returns a callback that formats progress at most five times a second.
-func progressPrinter(show func(line string)) func(Progress) {
-	began := time.Now()
-	lastShown := began
-	return func(p Progress) {
-		if time.Since(lastShown) < 200*time.Millisecond {
-			return
-		}
-		lastShown = time.Now()
+// showProgress shows how far a search has got in the given time.
+func (w watcher) showProgress(p Progress, elapsed time.Duration) {
+	if w.showStates != nil {
+		w.showStates(p.States)
+	}
+	if w.showLine != nil {
 		// Ahead counts the states found by lookahead, and Left those not yet expanded.
-		rate := float64(p.States+p.Ahead) / lastShown.Sub(began).Seconds()
-		show(fmt.Sprintf("%s, %s a second, depth %d, at least %s left, %v",
+		rate := float64(p.States+p.Ahead) / elapsed.Seconds()
+		w.showLine(fmt.Sprintf("%s (Ctrl-C stops), %s a second, depth %d, at least %s left, %v",
 			phrase.Count(p.States, "state"), phrase.Number(int(rate)),
 			p.Depth, phrase.Number(p.Left), p.Memory))
 	}
 }
 
-// Statement implements the EXPLORE statement.
+// runWithProgress runs a search, and passes its progress and its previews to w.
+func (p *Program) runWithProgress(o Options, w watcher) (*Report, error) {
+	if w.showLine != nil {
+		defer w.showLine("")
+	}
+	began, preview := time.Now(), ""
+	showIfDue := func() {
+		if preview != "" && time.Since(began) >= previewDelay {
+			w.showPreview(preview)
+			preview = ""
+		}
+	}
+	if w.showPreview != nil {
+		o.Preview = func(text string) {
+			preview = text
+			showIfDue()
+		}
+	}
+	lastShown := began
+	o.Progress = func(progress Progress) {
+		showIfDue()
+		if time.Since(lastShown) >= progressInterval {
+			lastShown = time.Now()
+			w.showProgress(progress, lastShown.Sub(began))
+		}
+	}
+	return p.Run(o)
+}
+
+// Statement implements the EXPLORE statement. Without a file, src has the statements that the user has typed.
 func Statement(
 	st lang.Explore, src []byte, config session.Config, stop func() bool,
 ) (e session.Explored) {
@@ -270,10 +282,14 @@ func Statement(
 		return e
 	}
 	p.On(config)
+	w := watcher{showLine: config.Progress, showPreview: config.Tooling.HandlePreview}
+	if handle := config.Tooling.HandleSearch; handle != nil {
+		w.showStates = func(n int) { handle(st, n) }
+	}
 	r, err := p.runWithProgress(Options{
 		Crashes: int(st.Crashes.V), Drops: int(st.Drops.V), Dups: int(st.Dups.V), Stop: stop,
 		HasDelays: st.HasDelays, Delays: int(st.Delays.V), Expect: st.Expect, Together: st.Together,
-	}, config.Progress, config.Tooling.HandlePreview)
+	}, w)
 	if err != nil {
 		e.Errors = []error{err}
 		return e

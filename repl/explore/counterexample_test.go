@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -65,6 +66,20 @@ func TestCounterexampleHasTheFewestFaults(t *testing.T) {
 		if strings.Contains(r.Script, "KILL") || !strings.Contains(r.Script, "DELIVER") {
 			t.Error(r.Text())
 		}
+		checkPrintedDeliveries(t, r)
+	}
+}
+
+// checkPrintedDeliveries requires that a report has the lines of DELIVER of its script, or their number.
+func checkPrintedDeliveries(t *testing.T, r *Report) {
+	t.Helper()
+	text, n := r.Text(), strings.Count(r.Script, "DELIVER m")
+	want, heading := n, "\nCounterexample:\n"
+	if n > 8 {
+		want, heading = 0, fmt.Sprintf("\nCounterexample, without its %d lines of DELIVER:\n", n)
+	}
+	if strings.Count(text, "DELIVER m") != want || !strings.Contains(text, heading) {
+		t.Errorf("the script has %d lines of DELIVER, and the report is\n%s", n, text)
 	}
 }
 

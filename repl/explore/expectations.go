@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
 	"conclave/repl/result"
@@ -115,7 +116,7 @@ func (run *runner) isChecking() bool { return run.expect && run.unexpected == ni
 
 // failExpectation records a failure. Like every violation, its message has no final period.
 func (run *runner) failExpectation(st *lang.Statement, expect lang.Expect, mismatch string) {
-	message := fmt.Sprintf("%s:%d: %s", run.program.Name, st.Pos.Line, mismatch)
+	message := verdict.Place(run.program.Name, st.Pos.Line) + ": " + mismatch
 	run.unexpected = &failedExpectation{expect, *st, strings.TrimSuffix(message, ".")}
 }
 

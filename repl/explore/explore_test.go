@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -79,6 +80,26 @@ func TestLimitsAreReported(t *testing.T) {
 	}
 	if whole := mustExplore(t, transfer, Options{}); !strings.Contains(whole.Text(), "\nExhaustive.") {
 		t.Errorf("not called exhaustive:\n%s", whole.Text())
+	}
+}
+
+func TestLimitNamesASmallerSearch(t *testing.T) {
+	for _, c := range []struct {
+		script string
+		o      Options
+		want   string
+	}{
+		{fmt.Sprintf(threeSites, "three-phase"), Options{Crashes: 1}, "Use two sites instead, or allow one delay"},
+		{fmt.Sprintf(threeSites, "three-phase"), Options{Drops: 1}, ""},
+		{fmt.Sprintf(threeSites, "basic"), Options{Crashes: 2}, ""},
+		{oneRaftGroup + "a: PUT k 1", Options{Crashes: 2}, "Allow one crash instead"},
+		{oneRaftGroup + "a: PUT k 1", Options{Crashes: 1}, ""},
+	} {
+		c.o.States = 10
+		text := oneLine(mustExplore(t, c.script, c.o).Text())
+		if !strings.Contains(text, c.want) || strings.Contains(text, "too many orders") != (c.want != "") {
+			t.Errorf("%s%+v: want %q in\n%s", c.script, c.o, c.want, text)
+		}
 	}
 }
 

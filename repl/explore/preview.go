@@ -1,11 +1,28 @@
 package explore
 
+import "conclave/engine/safety"
+
 // A breadth-first search reaches the ends of its runs last, so a large one has no results to show for a long
 // time. It therefore pauses for previews: searches with a small budget of delays (delays.go), which reach the
 // ends quickly. A preview starts at a fixed number of states, and so at the same point on any number of cores.
 
-// previewThresholds has, for each number of delays, the number of states at which that preview starts.
-var previewThresholds = []int{5_000, 100_000}
+// The numbers of states at which previews start.
+const (
+	earlyPreview = 5_000
+	latePreview  = 100_000
+)
+
+// previewThresholds returns, for each number of delays, the number of states at which that preview starts.
+//
+// An early preview only slows down a search that ends soon. It pays if its results are shown, if a low limit may end
+// the search first, or if a rule is left out, whose violation a preview often finds first.
+func (p *Program) previewThresholds(o Options) []int {
+	hasLowLimit := o.States < DefaultStates || o.Memory > 0
+	if o.Preview != nil || hasLowLimit || p.missingRule() != safety.Nothing {
+		return []int{earlyPreview, latePreview}
+	}
+	return []int{latePreview, latePreview}
+}
 
 // previews holds what the previews of a search have found.
 type previews struct {

@@ -39,6 +39,25 @@ func TestPreviewsDoNotChangeAnExhaustiveReport(t *testing.T) {
 	}
 }
 
+func TestEarlyPreviewRunsOnlyIfItPays(t *testing.T) {
+	for _, c := range []struct {
+		script  string
+		o       Options
+		isEarly bool
+	}{
+		{transfer, Options{States: DefaultStates}, false},
+		{transfer, Options{States: DefaultStates, Preview: func(string) {}}, true},
+		{transfer, Options{States: 20_000}, true},
+		{transfer, Options{States: DefaultStates, Memory: 1 << 20}, true},
+		{"SET without all-acks\n" + plainTransfer, Options{States: DefaultStates}, true},
+	} {
+		p, _ := Read("x.kv", []byte(c.script))
+		if got := p.previewThresholds(c.o); (got[0] == earlyPreview) != c.isEarly {
+			t.Errorf("%s%+v: the previews start at %v states", c.script, c.o, got)
+		}
+	}
+}
+
 func TestIncompleteReportHasTheResultsOfItsPreview(t *testing.T) {
 	t.Parallel()
 	o := Options{States: 1500, Together: true, Jobs: 1}

@@ -5,7 +5,9 @@ import (
 	"maps"
 	"slices"
 
+	"conclave/engine"
 	"conclave/explain/verdict"
+	"conclave/repl/lang"
 	"conclave/util/text/phrase"
 )
 
@@ -34,6 +36,8 @@ type Report struct {
 	schedule schedule
 	// previews is nil unless the results include those of previews.
 	previews *previews
+	// smallerSearch names a search that ends, if this one is known to be too large. Otherwise it is "".
+	smallerSearch string
 	// unfiredInBudget is like Unfired for a search with a budget of delays, in which it is no failure.
 	unfiredInBudget []armedPoint
 	together        *togetherTable // nil without Options.Together
@@ -60,7 +64,7 @@ func (s *search) report() *Report {
 	r := &Report{
 		States: len(s.states), Choices: len(s.edges), Ends: len(s.terminals), program: s.program,
 		limits: s.limits, stopped: s.stopped, Wrong: s.program.withMissingRule(s.violation),
-		covered: s.progress(), schedule: s.schedule,
+		covered: s.progress(), schedule: s.schedule, smallerSearch: s.smallerSearch(),
 	}
 	switch {
 	case s.full && !s.isOutOfStates():
@@ -109,6 +113,24 @@ func (s *search) report() *Report {
 		r.Length = len(s.path(s.violatingState)) - 1
 	}
 	return r
+}
+
+// smallerSearch returns advice for the two textbook searches that are too large, or else "".
+func (s *search) smallerSearch() string {
+	if s.isReplicated && s.limits.crashes > 1 {
+		return "Raft with two crashes has too many orders for a full search. Allow one crash instead."
+	}
+	isFullWithCrash := s.limits.crashes > 0 && !s.schedule.isBounded
+	if isFullWithCrash && len(s.nodes) > 2 && s.program.contains(selectsThreePhase) {
+		return "Three-phase commit with a crash on three sites has too many orders for a full search. " +
+			"Use two sites instead, or allow one delay: --delays 1 in a shell, or DELAYS 1 at the prompt."
+	}
+	return ""
+}
+
+func selectsThreePhase(st lang.Stmt) bool {
+	set, isSet := st.(lang.Set)
+	return isSet && set.Word == engine.ThreePhase.String()
 }
 
 // allLimits returns the limits of the verdict, with that of a search that has ended early. The text of the

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -50,8 +51,15 @@ func (r *Report) writeViolation(b *strings.Builder, line func(string, ...any)) {
 		b.WriteString(repl.Paragraphs(c.account, reportWidth))
 	}
 	line("")
-	line("Counterexample:")
-	for l := range strings.SplitSeq(strings.Join(c.lines, "\n"), "\n") {
+	script := strings.Split(strings.Join(c.lines, "\n"), "\n")
+	shorter := slices.DeleteFunc(slices.Clone(script), r.program.isDelivery)
+	if numDeliveries := len(script) - len(shorter); numDeliveries > maxPrintedDeliveries {
+		script = shorter
+		line("Counterexample, without its %d lines of DELIVER:", numDeliveries)
+	} else {
+		line("Counterexample:")
+	}
+	for _, l := range script {
 		b.WriteString("  " + l + "\n")
 	}
 	line("")
@@ -62,16 +70,25 @@ func (r *Report) writeViolation(b *strings.Builder, line func(string, ...any)) {
 		"conclave explore -o FILE, for conclave dash or conclave diagram.")
 }
 
+// maxPrintedDeliveries is the most lines of DELIVER that a report prints. Report.Script has all of them.
+const maxPrintedDeliveries = 8
+
+// isDelivery reports whether a line of a counterexample is a DELIVER.
+func (p *Program) isDelivery(line string) bool {
+	return strings.HasPrefix(strings.TrimPrefix(line, p.operator()+": "), "DELIVER ")
+}
+
 // writeSearch says what was searched, and how large the search was.
 func (r *Report) writeSearch(line func(string, ...any)) {
 	faults := r.limits.String()
 	if r.program.contains(killsNode) {
 		faults += " besides the script's KILL"
 	}
+	subject := lang.Escape(cmp.Or(r.program.Name, "Your run")) + ": " + r.program.sessions()
 	if r.schedule.isBounded {
-		line("%s: %s, with %s, and %v.", lang.Escape(r.program.Name), r.program.sessions(), faults, r.schedule)
+		line("%s, with %s, and %v.", subject, faults, r.schedule)
 	} else {
-		line("%s: %s, in every interleaving, with %s.", lang.Escape(r.program.Name), r.program.sessions(), faults)
+		line("%s, in every interleaving, with %s.", subject, faults)
 	}
 	if cfg, _ := r.program.clusterConfig(); cfg.Replicas > 1 {
 		line("Syncs and Raft messages are not reordered or lost, but a " +
@@ -83,7 +100,9 @@ func (r *Report) writeSearch(line func(string, ...any)) {
 	if len(r.program.ignored) > 0 {
 		line("Ignored, because the model checker orders the events: %s.", r.program.ignoredKeywords())
 	}
-	if text := r.program.expectations.summary(r.expect); text != "" {
+	// In the user's own run, the expectations are only the results that SAVE has added.
+	hasOwnExpectations := r.program.Name != "" || r.expect
+	if text := r.program.expectations.summary(r.expect); text != "" && hasOwnExpectations {
 		line("%s", text)
 	}
 	line("")
@@ -194,6 +213,9 @@ func (r *Report) writeCoverage(line func(string, ...any)) {
 		}
 		line("The results include those of %s with %v (%s more).", search, p.last,
 			phrase.Count(p.numStates, "state"))
+	}
+	if r.smallerSearch != "" {
+		line("%s", r.smallerSearch)
 	}
 	if !r.stopped {
 		line("To go further, give conclave explore a larger --memory or --states. To try fewer orders, give it " +

@@ -80,6 +80,8 @@ type search struct {
 	idle      []int32 // the states in which only a timer or a fault is enabled (retries.go)
 	workers   []*worker
 
+	isReplicated bool
+
 	expanded    int          // number of states expanded and merged
 	expansions  []*expansion // one for each of states[expanded:]; nil until a worker expands it
 	depth       int32        // depth of states[expanded]
@@ -105,7 +107,7 @@ type search struct {
 	violation      string // the violation found, or ""
 	violatingState int32  // the violating state
 	stuck          stuck
-	full           bool   // Options.States or Options.Memory was reached
+	full           bool // Options.States or Options.Memory was reached
 	stopped        bool
 	needsProbes    bool // deadlock probes were skipped, but one may find a cycle
 }
@@ -128,7 +130,7 @@ func (p *Program) Run(o Options) (*Report, error) {
 		return nil, err
 	}
 	if !o.HasDelays {
-		s.previews.thresholds = previewThresholds
+		s.previews.thresholds = p.previewThresholds(o)
 	}
 	return s.runAndReport()
 }
@@ -189,6 +191,7 @@ func (p *Program) search(o Options) (*search, error) {
 		return nil, err
 	}
 	s.setLimits = run.setLimits
+	s.isReplicated = run.cluster.Replicas() > 1
 	s.nodes, s.exact = p.involvedNodes(run.cluster), o.NoReduction
 	if !o.NoReduction {
 		s.reductions = p.reductions(o.Crashes >= len(run.cluster.NodeNames()))

@@ -101,6 +101,7 @@ func TestSearchFindsTheHarmOfRaftRules(t *testing.T) {
 			if failure := firstFailure(t, r.Script, nil); !strings.Contains(failure, "The rule "+c.rule+" is left out") {
 				t.Errorf("the counterexample ends with %q:\n%s", failure, r.Script)
 			}
+			checkPrintedDeliveries(t, r)
 		})
 	}
 }

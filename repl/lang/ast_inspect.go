@@ -86,7 +86,8 @@ type (
 		Keys []string // set by KEYS, in which case Span is unused
 		Sum  Num
 	}
-	// Explore is EXPLORE file [CRASHES n] [DROPS n] [DUPS n] [DELAYS n] [EXPECT] [TOGETHER].
+	// Explore is EXPLORE [file] [CRASHES n] [DROPS n] [DUPS n] [DELAYS n] [EXPECT] [TOGETHER]. An empty File
+	// stands for the user's own run.
 	Explore struct {
 		File                          string
 		HasCrashes, HasDrops, HasDups bool

@@ -163,7 +163,7 @@ func TestHelpContents(t *testing.T) {
 		"dup":       {"DUP from to [n]", "DUP message"},
 		"isolation": {"snapshot | serializable | read committed"},
 		"on":        {"ON is a keyword of BEGIN, USE, RESOLVE, AUTO, SPLIT, LEAD,", "TIMING."},
-		"crashes":   {"CRASHES is a keyword of EXPLORE.", "EXPLORE file"},
+		"crashes":   {"CRASHES is a keyword of EXPLORE.", "EXPLORE [file]"},
 
 		"wait":               {"WAIT is called ADVANCE or AWAIT", "ADVANCE duration", "AWAIT session"},
 		"crash":              {"KILL ALL|COORDINATOR|node", "LESSON crash"},

@@ -202,10 +202,12 @@ var checkRows = []Row{
 			"In grading, a student's own ends with the submission, unless a task expects ERROR INVARIANT: see HELP EVENT. " +
 			"Put white space around the =.",
 		Example: "PUT ann 10; PUT bob 20; INVARIANT money SUM KEYS ann bob = 30"},
-	{Form: "EXPLORE file [CRASHES n] [DROPS n] [DUPS n] [DELAYS n] [EXPECT] [TOGETHER]",
+	{Form: "EXPLORE [file] [CRASHES n] [DROPS n] [DUPS n] [DELAYS n] [EXPECT] [TOGETHER]",
 		Stmt: Explore{}, Does: Inspects | Unsaved,
 		Text: "Runs the model checker on a small script: it tries every possible order of events, " +
 			"with up to the given numbers of crashes, dropped messages and duplicated messages. " +
+			"Without a file, it takes your statements since the last RESET or CLUSTER, as SAVE would write them, " +
+			"and leaves your cluster as it is. A file that is named like an option needs quotes or its .kv. " +
 			"With DELAYS, the oldest message or sync goes first, except n times in a run: that is quick, " +
 			"but no proof. With EXPECT, the script's expectations must hold in every order. TOGETHER lists " +
 			"the combinations of results and final values that one run can have. HELP set-up says which " +

@@ -35,7 +35,9 @@ func InputFiles(scripts ...string) (files []string) {
 					queue = append(queue, resolve(script, node.Name))
 				}
 			case lang.Explore:
-				queue = append(queue, resolve(script, node.File))
+				if node.File != "" {
+					queue = append(queue, resolve(script, node.File))
+				}
 			case lang.Compare:
 				queue = append(queue, resolve(script, node.File))
 			}

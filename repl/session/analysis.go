@@ -2,8 +2,10 @@ package session
 
 import (
 	"errors"
+	"fmt"
 
 	"conclave/engine/errcode"
+	"conclave/explain/verdict"
 	"conclave/repl/course/lesson"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -20,6 +22,8 @@ type analyzer struct {
 	topology   settings.Topology
 	invariants []lang.Invariant // the user's, on the current cluster
 	cancelled  func() bool
+	// savedScript returns the user's run, as SAVE writes it.
+	savedScript func() (*scriptWriter, *Error)
 
 	counterexample *counterexample // receives that of an EXPLORE
 }
@@ -60,55 +64,125 @@ func (t Tooling) SetPreviewHandler(handle func(text string)) (previous func(text
 	return previous
 }
 
-// explore runs the model checker on a script.
+// SetSearchHandler replaces ToolingConfig.HandleSearch, and returns the previous function.
+func (t Tooling) SetSearchHandler(handle func(lang.Explore, int)) (previous func(lang.Explore, int)) {
+	config := &t.sessions.config.Tooling
+	previous = config.HandleSearch
+	config.HandleSearch = handle
+	return previous
+}
+
+// explore runs the model checker on a script, or without a file, on the user's run.
 func (an analyzer) explore(call *stmt.Call, st lang.Explore) *Error {
 	an.config = an.config.forPlace(call.Place)
 	if an.config.Explore == nil {
 		return errs.New(errcode.Syntax, "EXPLORE is not available here.")
 	}
+	if st.File == "" {
+		return an.exploreRun(call, st)
+	}
 	name, src, err := an.readScript(call, st.File)
 	if err != nil {
 		return err
 	}
-	stmts, _ := lang.ParseFileFor(name, src, an.config.Names) // the model checker reports the syntax errors
-	if err := refuseEnlist("EXPLORE", name, stmts); err != nil {
-		return err
-	}
-	if err := an.refuseClocks(name, stmts); err != nil {
-		return err
-	}
 	st.File = name
-	found := an.config.Explore(st, src, an.configFor(call), an.cancelled)
-	var syntaxErr *lang.Error
-	switch {
-	case len(found.Errors) > 0 && errors.As(found.Errors[0], &syntaxErr):
-		return errs.New(errcode.Syntax, "%s", found.Errors[0])
-	case len(found.Errors) > 0:
-		return errs.New(errcode.Limit, "%s.", found.Errors[0])
+	stmts, _ := lang.ParseFileFor(name, src, an.config.Names) // the model checker reports the syntax errors
+	if err := an.refuseUnexplorable(name, stmts); err != nil {
+		return err
 	}
+	found := an.config.Explore(st, src, an.configFor(call), an.cancelled)
+	if len(found.Errors) > 0 {
+		return refusalOf(found.Errors[0])
+	}
+	an.report(call, found)
+	an.warnOfUnused(call, Script{name, stmts}, nil)
+	return found.Verdict()
+}
+
+// exploreRun runs the model checker on the script that SAVE would write.
+func (an analyzer) exploreRun(call *stmt.Call, st lang.Explore) *Error {
+	if set, why := an.unexplorableSetting(); why != "" {
+		initial := settings.Default()
+		// The setting may need an empty cluster, and the second RESET takes its old value out of the run.
+		advice := fmt.Sprintf("Type RESET; SET %s %s; RESET, and start again.", set.Name, initial.Value(set.Name))
+		return withNextStep(errs.New(CodeUnsupported, "%s.", why), advice)
+	}
+	saved, err := an.savedScript()
+	if err != nil {
+		return err
+	}
+	// The script has the whole CLUSTER statement, except for a seed that is too large for it.
+	an.config = an.config.withoutClusterDefaults()
+	an.config.Seed = an.topology.Seed
+	src := []byte(saved.text.String())
+	stmts, _ := lang.ParseFile("", src)
+	const toCorrect = "SAVE run.kv writes a file that you can correct and explore. Or RESET, and start again."
+	if err := an.refuseUnexplorable("", stmts); err != nil {
+		return withNextStep(err, toCorrect)
+	}
+	found := an.config.Explore(st, src, an.configFor(call), an.cancelled)
+	switch {
+	case len(found.Errors) == 0:
+		an.report(call, found)
+		return found.Verdict()
+	case errors.Is(found.Errors[0], verdict.ErrNothingToExplore):
+		return withNextStep(errs.New(errcode.Limit, "there is nothing to explore since the last RESET or CLUSTER."),
+			"Type a transaction first, such as BEGIN; PUT ann 1; PUT zoe 2; COMMIT. "+
+				"Or name a file or a lesson: EXPLORE transfer CRASHES 1.")
+	}
+	return withNextStep(refusalOf(found.Errors[0]), toCorrect)
+}
+
+// withNextStep appends advice to an error that has none.
+func withNextStep(err *Error, advice string) *Error {
+	err.Message += " " + advice
+	err.Advice = advice
+	return err
+}
+
+// refusalOf returns the error of a script that the model checker has refused.
+func refusalOf(err error) *Error {
+	if _, isSyntax := errors.AsType[*lang.Error](err); isSyntax {
+		return errs.New(errcode.Syntax, "%s", err)
+	}
+	return errs.New(errcode.Limit, "%s.", err)
+}
+
+// report makes what the model checker has found the result of call.
+func (an analyzer) report(call *stmt.Call, found Explored) {
 	call.Result.Text = found.Text
 	call.Result.Together = found.Together
 	an.counterexample.script = found.Counterexample
 	if found.Counterexample != "" && an.config.Screen {
 		call.Note("DASHBOARD COUNTEREXAMPLE plays it")
 	}
-	an.warnOfUnused(call, Script{name, stmts}, nil)
-	return found.Verdict()
 }
 
-// refuseClocks returns an error if EXPLORE cannot model a setting of the session or the script.
-func (an analyzer) refuseClocks(file string, script []lang.Statement) *Error {
-	for _, st := range settings.Diff(settings.Default(), an.settings) {
-		if why := lang.WhyUnexplorable(st.Node); why != "" {
-			return errs.New(CodeUnsupported, "%s.", why)
-		}
+// refuseUnexplorable returns an error if EXPLORE cannot model a setting of the session, or a statement of the script.
+func (an analyzer) refuseUnexplorable(file string, script []lang.Statement) *Error {
+	if err := refuseEnlist("EXPLORE", file, script); err != nil {
+		return err
+	}
+	if _, why := an.unexplorableSetting(); why != "" {
+		return errs.New(CodeUnsupported, "%s.", why)
 	}
 	for _, st := range script {
 		if why := lang.WhyUnexplorable(st.Node); why != "" {
-			return errs.New(CodeUnsupported, "%s:%d: %s.", file, st.Pos.Line, why)
+			return errs.New(CodeUnsupported, "%s: %s.", verdict.Place(file, st.Pos.Line), why)
 		}
 	}
 	return nil
+}
+
+// unexplorableSetting returns a setting of the session that EXPLORE cannot model, with the reason. That is "" if
+// there is no such setting.
+func (an analyzer) unexplorableSetting() (_ lang.Set, why string) {
+	for _, st := range settings.Diff(settings.Default(), an.settings) {
+		if why := lang.WhyUnexplorable(st.Node); why != "" {
+			return st.Node.(lang.Set), why
+		}
+	}
+	return lang.Set{}, ""
 }
 
 // readScript reads the named file or, failing that, the lesson of that name.

@@ -103,6 +103,11 @@ func (c Config) forPlace(at Place) Config {
 	if !at.IsLesson || c.isRubric(at) {
 		return c
 	}
+	return c.withoutClusterDefaults()
+}
+
+// withoutClusterDefaults returns the configuration without the caller's defaults for CLUSTER.
+func (c Config) withoutClusterDefaults() Config {
 	c.Nodes = 0
 	c.Seed = 0
 	c.Splits = nil

@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/errcode"
+	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
@@ -205,8 +206,8 @@ func refuseEnlist(what, file string, script []lang.Statement) *Error {
 			node = after.Then
 		}
 		if _, is := node.(lang.Enlist); is {
-			return errs.New(CodeUnsupported, "%s:%d: %s runs a script many times, so it cannot "+
-				"ENLIST a real participant.", file, st.Pos.Line, what)
+			return errs.New(CodeUnsupported, "%s: %s runs a script many times, so it cannot "+
+				"ENLIST a real participant.", verdict.Place(file, st.Pos.Line), what)
 		}
 	}
 	return nil

@@ -148,7 +148,10 @@ func onJobs[S lang.Stmt](run func(*background.Runner, *stmt.Call, S) *Error) bin
 func onAnalyzer[S lang.Stmt](run func(analyzer, *stmt.Call, S) *Error) binding {
 	return on(func(s *Sessions, call *callState, st S) *Error {
 		invariants, _ := s.usersInvariants()
-		an := analyzer{s.config, s.chosenSettings(), s.origin.Topology, invariants, s.cancelled, &s.counterexample}
+		an := analyzer{
+			config: s.config, settings: s.chosenSettings(), topology: s.origin.Topology, invariants: invariants,
+			cancelled: s.cancelled, savedScript: s.savedScript, counterexample: &s.counterexample,
+		}
 		return run(an, call.shared(), st)
 	})
 }

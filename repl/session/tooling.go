@@ -3,6 +3,7 @@ package session
 import (
 	"conclave/engine/tooling"
 	"conclave/explain/verdict"
+	"conclave/repl/lang"
 )
 
 // Tooling has the operations on sessions that only conclave's own packages need. It is no part of
@@ -43,6 +44,8 @@ type ToolingConfig struct {
 	HandleLimit func(verdict.Limit)
 	// HandlePreview, if not nil, receives the first results of an EXPLORE that is still searching.
 	HandlePreview func(text string)
+	// HandleSearch, if not nil, receives the number of states of such an EXPLORE, a few times a second.
+	HandleSearch func(st lang.Explore, numStates int)
 	// HandleHint, if not nil, receives the PlacementHint from Tooling.ReportHint. It is for a command
 	// that runs a script in sessions of its own.
 	HandleHint func(hint string)

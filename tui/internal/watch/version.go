@@ -155,7 +155,9 @@ func (s *scanner) scanStatement(name string, rest []lang.Statement) (included di
 		}
 	// These two may name a lesson instead of a file. They run their script without its effects.
 	case lang.Explore:
-		included, _ = s.scanData(session.ResolvePath(name, node.File))
+		if node.File != "" {
+			included, _ = s.scanData(session.ResolvePath(name, node.File))
+		}
 	case lang.Compare:
 		included, _ = s.scanData(session.ResolvePath(name, node.File))
 	case lang.Lesson:

@@ -65,11 +65,14 @@ func (l *Line) Show(text string) {
 // Print writes whole lines in the place of the progress line, if that is shown. They stay on the screen. The
 // caller must have escaped their control characters.
 func (l *Line) Print(lines string) {
-	if l.isTerminal || l.isLogged {
+	if l.IsShown() {
 		l.Clear()
 		fmt.Fprint(l.out, lines)
 	}
 }
+
+// IsShown reports whether the line writes anything.
+func (l *Line) IsShown() bool { return l.isTerminal || l.isLogged }
 
 // Clear removes the line from the terminal.
 func (l *Line) Clear() { l.Show("") }

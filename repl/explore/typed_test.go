@@ -1,0 +1,103 @@
+package explore
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"conclave/repl/lang"
+	"conclave/repl/session"
+)
+
+// prompt is a session with EXPLORE, whose files are in memory.
+type prompt struct {
+	t        *testing.T
+	sessions *session.Sessions
+}
+
+func newPrompt(t *testing.T, config session.Config) prompt {
+	files := map[string][]byte{}
+	config.Explore = Statement
+	config.WriteFile = func(name string, data []byte) error {
+		files[name] = data
+		return nil
+	}
+	config.ReadFile = func(name string) ([]byte, error) {
+		if data, exists := files[name]; exists {
+			return data, nil
+		}
+		return nil, os.ErrNotExist
+	}
+	s, err := session.New(config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return prompt{t, s}
+}
+
+// enter runs lines, and returns the result of the last statement.
+func (p prompt) enter(lines string) (last session.Result) {
+	p.t.Helper()
+	stmts, errs := lang.ParseFileFor("-", []byte(lines), p.sessions.Tooling().Names())
+	if len(errs) > 0 {
+		p.t.Fatal(errs[0])
+	}
+	for _, st := range stmts {
+		last = p.sessions.Execute(st, session.Place{File: "-"})[0]
+	}
+	return last
+}
+
+// ignoredExpectations matches what only the report of a file says.
+var ignoredExpectations = regexp.MustCompile(`Ignored: \d+ expectations? .* EXPECT\. `)
+
+func TestExploreWithoutAFileEqualsSaveAndExplore(t *testing.T) {
+	for _, typed := range []string{
+		"BEGIN; PUT ann 1; PUT zoe 2; COMMIT",
+		"PUT old 1\n" + twoSites + "SET protocol basic\n" + plainTransfer,
+		"SET protocol none; PUT old 1; RESET\nMSET ann 1 zoe 2",
+		"PUT x 0\na: BEGIN; INCR x\nb: INCR x\na: COMMIT",
+	} {
+		p := newPrompt(t, session.Config{})
+		p.enter(typed)
+		numEvents := p.sessions.Cluster().EventCount()
+		got := p.enter("EXPLORE CRASHES 1")
+		if p.sessions.Cluster().EventCount() != numEvents || len(got.Warnings) > 0 {
+			t.Errorf("%s\nThe cluster has changed, or there are warnings: %v", typed, got.Warnings)
+		}
+		want := p.enter("SAVE run.kv; EXPLORE run.kv CRASHES 1")
+		isSame := ignoredExpectations.ReplaceAllString(oneLine(want.Text), "") ==
+			strings.Replace(oneLine(got.Text), "Your run:", "run.kv:", 1)
+		if !isSame || !strings.Contains(got.Text, "up to 1 crash") || strings.Contains(got.Text, "old") {
+			t.Errorf("%s\nwithout a file:\n%s%v\nwith one:\n%s", typed, got.Text, got.Error, want.Text)
+		}
+	}
+}
+
+func TestExploreWithoutAFileHasTheCurrentCluster(t *testing.T) {
+	p := newPrompt(t, session.Config{Replicas: 3})
+	const ofRaft = "Raft messages"
+	if r := p.enter("PUT k 1; EXPLORE"); !strings.Contains(r.Text, ofRaft) {
+		t.Error(r.Text, r.Error)
+	}
+	if r := p.enter("CLUSTER REPLICAS 1; PUT k 1; EXPLORE"); r.Error != nil || strings.Contains(r.Text, ofRaft) {
+		t.Error(r.Text, r.Error)
+	}
+}
+
+func TestFileNamedLikeAnOptionNeedsQuotes(t *testing.T) {
+	for line, want := range map[string]lang.Explore{
+		`EXPLORE together`:         {Together: true},
+		`EXPLORE "together"`:       {File: "together"},
+		`EXPLORE expect.kv EXPECT`: {File: "expect.kv", Expect: true},
+		`EXPLORE "crashes" EXPECT`: {File: "crashes", Expect: true},
+	} {
+		for _, text := range []string{line, lang.Canonical(want)} {
+			stmts, _ := lang.ParseLine(text, 1)
+			if len(stmts) != 1 || stmts[0].Node != lang.Stmt(want) {
+				t.Errorf("%s is parsed as %+v", text, stmts)
+			}
+		}
+	}
+}
