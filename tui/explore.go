@@ -40,6 +40,8 @@ type counterexampleQuit struct{}
 // suspendedRun is the dashboard as the user has left it for a counterexample.
 type suspendedRun struct {
 	model model
+	// script is the text of the counterexample.
+	script string
 	// isOnlyForCounterexample means that the statement was typed at the plain prompt, to which quitting returns.
 	isOnlyForCounterexample bool
 }
@@ -58,7 +60,7 @@ func (m *model) maybeOpenCounterexample() tea.Cmd {
 	}
 	m.pause()
 	m.overlays.close()
-	m.suspended = &suspendedRun{model: *m}
+	m.suspended = &suspendedRun{model: *m, script: source}
 	m.closeCommand()
 	// A script is played with the single keys.
 	m.prompt.isInUse = false

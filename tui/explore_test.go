@@ -2,6 +2,7 @@ package tui
 
 import (
 	"os"
+	"strings"
 	"testing"
 
 	tea "charm.land/bubbletea/v2"
@@ -66,9 +67,15 @@ func TestPageReturnsFromACounterexample(t *testing.T) {
 	exploreToViolation(p.harness)
 	p.enter("DASHBOARD COUNTEREXAMPLE")
 	p.send(webpage.Action{Name: "next"})
-	if l := p.panel().Lesson; l == nil || !l.IsCounterexample || l.Step == 0 {
+	if l := p.panel().Lesson; l == nil || !strings.Contains(l.Counterexample, "Paris") || l.Step == 0 {
 		t.Fatalf("the panel has the script %+v", l)
 	}
+	p.enter("PUT own 41")
+	p.send(webpage.Action{Name: "restart"})
+	if l := p.panel().Lesson; l == nil || l.Step != 0 || l.IsOffScript {
+		t.Fatalf("after a new start, the panel has the script %+v", l)
+	}
+	p.hides("own=41")
 	p.tap("Return to your cluster")
 	if p.shows("bob=7"); p.panel().Lesson != nil {
 		t.Errorf("the panel still has the script %+v", p.shown.Lesson)

@@ -132,6 +132,8 @@ func (p *pageModel) handleAction(action webpage.Action) tea.Cmd {
 	switch action.Name {
 	case "quit":
 		return p.dash.quit()
+	case "restart":
+		return p.dash.seek(0)
 	case "choose":
 		if p.welcome == nil {
 			return nil
@@ -228,7 +230,7 @@ func (p *pageModel) View() tea.View {
 	p.countNewResults(s)
 	view := p.panelView(s)
 	if p.dash.isInCounterexample() && view.Lesson != nil {
-		view.Lesson.IsCounterexample = true
+		view.Lesson.Counterexample = p.dash.suspended.script
 		back := webpage.Button{Label: "Return to your cluster", Action: webpage.Action{Name: "quit"}}
 		view.Buttons = append(view.Buttons, back)
 	}

@@ -7,7 +7,6 @@ import (
 
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
-	"conclave/repl/session"
 )
 
 // A student's own INVARIANT would make the tasks' writes and CHECK fail, so it ends with the submission, unless
@@ -35,7 +34,7 @@ func (r *Rubric) expectsViolation(st lang.Statement) bool {
 		if !filepath.IsAbs(path) {
 			path = filepath.Join(filepath.Dir(r.File), path)
 		}
-		src, _ := session.ReadScript(path) // an error fails the task when it runs
+		src, _ := readRubricFile(path) // an error fails the task when it runs
 		stmts, _ = lang.ParseFileFor(path, src, st.Names())
 	}
 	return slices.ContainsFunc(stmts, func(st lang.Statement) bool {

@@ -173,7 +173,7 @@ func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, 
 		}
 	})
 	a.log.recordCleanUp(a.sess, late)
-	a.readFile = session.ReadScript
+	a.readFile = readRubricFile
 	a.sess.SetPolicy(session.KeepGoing)
 	a.runTask(Task{stmts: a.rubric.prologue}) // it earns no points, so its outcome is ignored
 	for _, t := range a.rubric.Tasks {

@@ -128,7 +128,7 @@ func withSession(st lang.Statement) string {
 
 // savedSetup returns the script that SAVE writes right after the set-up, or nil if it cannot.
 func (r *Rubric) savedSetup(config session.Config) (stmts []lang.Statement) {
-	config.ReadFile = nil
+	config.ReadFile = readRubricFile
 	config.WriteFile = func(path string, text []byte) error {
 		stmts, _ = lang.ParseFile(path, text) // the script is the last file that SAVE writes
 		return nil

@@ -4,8 +4,18 @@ import (
 	"path/filepath"
 	"slices"
 
+	"conclave/repl/course/webpage"
 	"conclave/repl/session"
 )
+
+// readRubricFile reads a file of the teacher. On the web page, the student may since have added or saved a file of
+// the same name.
+func readRubricFile(path string) ([]byte, error) {
+	if page := webpage.Current; page != nil {
+		path = filepath.Join(page.OriginalFolder, path)
+	}
+	return session.ReadScript(path)
+}
 
 // sharedFiles lists the teacher's files that every submission may read: those that --allow names, and
 // those that the rubric's set-up reads.
@@ -14,7 +24,7 @@ type sharedFiles []string
 // readAndAdd reads a file for the set-up.
 func (s *sharedFiles) readAndAdd(path string) ([]byte, error) {
 	*s = append(*s, path)
-	return session.ReadScript(path)
+	return readRubricFile(path)
 }
 
 // after returns a function that tries readOwn, and then the shared files. A student cannot know the
@@ -32,7 +42,7 @@ func (s sharedFiles) after(readOwn func(string) ([]byte, error)) func(string) ([
 		if i < 0 {
 			return nil, err
 		}
-		return session.ReadScript(s[i])
+		return readRubricFile(s[i])
 	}
 }
 

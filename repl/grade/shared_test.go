@@ -4,7 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/repl/course/webpage"
 	"conclave/repl/grade/class"
+	"conclave/repl/session"
 )
 
 func TestSubmissionReadsOnlyAllowedFiles(t *testing.T) {
@@ -41,6 +43,27 @@ func TestSubmissionReadsOnlyAllowedFiles(t *testing.T) {
 		isRefused := strings.Contains(strings.Join(got.Errors, ""), errNotAllowed.Error())
 		if err != nil || (got.Score == 1) != c.isAllowed || isRefused == c.isAllowed {
 			t.Errorf("%s: %+v, %v", c.text, got, err)
+		}
+	}
+}
+
+func TestRubricReadsItsOwnFilesOnThePage(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for name, text := range map[string]string{"data.csv": "key,value\na,1\n", "check.kv": "GET a => 1\nGET b => 2\n"} {
+		writeFile(t, name, text)
+		writeFile(t, "original/"+name, text)
+	}
+	webpage.Current = &webpage.Page{OriginalFolder: "original", ShowExercise: func(webpage.Exercise) {}}
+	t.Cleanup(func() { webpage.Current = nil })
+	sess, err := parse(t, "IMPORT data.csv\n# submission\n# task (1 point): x\nSOURCE check.kv").Open(session.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	writeFile(t, "data.csv", "key,value\nb,2\n")
+	writeFile(t, "check.kv", "SAY All is well.\n")
+	for _, line := range []string{"SCORE => task=total score=0", "IMPORT data.csv; SCORE => task=total score=1"} {
+		if err := typeAtPrompt(t, sess, line).Error; err != nil {
+			t.Errorf("%s: %v", line, err)
 		}
 	}
 }

@@ -35,14 +35,10 @@ async function fillMenu({ fragment, args }, offerWork) {
     finished.includes(lesson.name) ? "✓" : "", lesson.title === part("title").textContent);
   const exerciseItem = (/** @type {Entry} */ exercise) => item(exerciseLink(exercise.name), exercise,
     readWork("exercise." + exercise.name)?.score, exercise === exerciseOf(args, index));
-  const linkItems = (await workOnLinks()).map(({ work, run }) => {
-    if (!run || !work.link) {
-      const [statement = ""] = /^(?!#|CLUSTER ).{1,40}/m.exec(work.files["session.kv"] ?? "") ?? [];
-      return newButton({ label: `Earlier work: ${statement} … ${work.score}`, run: () => offerWork(work) });
-    }
-    const time = new Date(work.time ?? 0).toLocaleString([], { dateStyle: "medium", timeStyle: "short" });
-    const name = run.args[0] === "resume" ? "A copied session" : ([...run.files.keys()][0] ?? run.args.join(" "));
-    return item(work.link, { title: `${name}, ${time}` }, work.score, work.link === fragment);
+  const linkItems = (await workOnLinks()).map(({ work, heading, file, date, hasLink }) => {
+    if (!hasLink) return newButton({ label: `Earlier work: ${heading} ${work.score}`, run: () => offerWork(work) });
+    const name = file && file !== heading ? `${file}, ${date}` : date;
+    return item(work.link ?? "", { title: heading, name }, work.score, work.link === fragment);
   });
   const courses = index.courses.map(({ name, lessons }) => group(name, lessons.map(lessonItem)));
   part("entries").replaceChildren(

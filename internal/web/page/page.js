@@ -3,19 +3,20 @@
 
 import { button, element, mayFocus, messageOf, onPress, part } from "./dom.js";
 import { allowDownloads, download, offerDownload } from "./downloads.js";
-import { findEarlierWork } from "./earlier.js";
+import { choiceOf, findEarlierWork, offerEarlierWork } from "./earlier.js";
 import { showExercise } from "./exercise.js";
 import { decodeLink, encodeLink, latestFormat, splitStep } from "./link.js";
 import { connectMenu, exerciseLink, finishedLessons, offerNextLesson } from "./menu.js";
 import { copy, dismiss, notify } from "./notices.js";
 import { connectPanel, resetPanel, showView } from "./panel.js";
 import { program, site } from "./program.js";
-import { places, readWork, slotOf, storage, Work } from "./storage.js";
+import { hasWrites, places, readWork, slotOf, storage, Work } from "./storage.js";
 import { fit, followOutput, isDashboard, prefersLight, reset, terminal, touchScreen, usesTab } from "./terminal.js";
 import { offerSession } from "./welcome.js";
 
 const welcomeLink = "run=dash";
 const promptLink = "run=";
+const counterexampleFile = "counterexample.kv";
 const unstoredNote = "Your statements act on this transfer's cluster, which is not stored.";
 
 /** @type {Worker | undefined} the running program */
@@ -111,19 +112,18 @@ async function start({ keepsPlace = false, prefersLinkedStep = false } = {}) {
     if (worker !== started) return;
     fragmentOfStart = withoutStep;
     started.onmessage = ({ data }) => worker === started && receive(data);
-    const command = run.args.slice(run.args[0] === "resume" ? run.args.indexOf("--") + 1 : 0);
-    exercise = command.includes("--start") ? { ...run, args: command } : undefined;
+    exercise = exerciseIn(run);
     if (slot) resetPanel(exercise ? "exercise" : "session");
     button("switch").hidden = run.args[0] === "dash"; // there is no prompt to return to
     offerNextLesson(index);
-    const stored = openWork(slot, earlier);
+    const { "session.kv": storedScript = "", ...attachments } = openWork(slot, earlier);
     const linkFiles = [...run.files.keys()];
-    run.files = new Map([...encodeFiles(index.files), ...userFiles, ...run.files, ...encodeFiles(stored)]);
+    run.files = new Map([...encodeFiles(index.files), ...userFiles, ...run.files, ...encodeFiles(attachments)]);
     const state = Object.fromEntries(["history", "history.lessons"].map((name) => [name, storage.get(name)]));
     const linkedPlace = takeLinkedPlace(run);
     const startsAsLinked = run.args.includes("--play") || (prefersLinkedStep && linkedStep > 0);
     const place = (keepsPlace && !startsAsLinked && places.get(running.fragment)) || linkedPlace;
-    const script = work && (stored["session.kv"] ?? "");
+    const script = work && storedScript;
     fit();
     send({ type: "theme", isLight: prefersLight.matches });
     send({
@@ -136,6 +136,18 @@ async function start({ keepsPlace = false, prefersLinkedStep = false } = {}) {
   } catch (error) {
     if (worker === started) end(messageOf(error), offer);
   }
+}
+
+/**
+ * Returns the exercise that a link starts, if there is one, without the script of a copied session.
+ * @type {(run: Run) => Run | undefined}
+ */
+function exerciseIn(run) {
+  if (!run.args.includes("--start")) return undefined;
+  const [command, script] = run.args;
+  if (command !== "resume") return { ...run };
+  const files = new Map([...run.files].filter(([name]) => name !== script));
+  return { ...run, args: run.args.slice(run.args.indexOf("--") + 1), files };
 }
 
 /**
@@ -158,16 +170,17 @@ const encodeFiles = (texts) => new Map(Object.entries(texts).map(([name, text]) 
 
 /**
  * Keeps the work in a slot from now on, and returns the files of the work to continue.
- * @type {(slot: string, earlier: StoredWork | undefined) => Record<string, string>}
+ * @type {(slot: string, earlier: LinkedWork[]) => Record<string, string>}
  */
 function openWork(slot, earlier) {
   work = slot ? Work.open(slot, running.fragment, start) : undefined;
-  if (work?.discarded) {
-    offerUndo("You have started again.", work.discarded);
+  const hasEarlier = earlier.length > 0;
+  if (hasEarlier && !hasWrites(work?.latest) && !hasWrites(work?.discarded)) {
+    offerEarlierWork(earlier, adopt);
+  } else if (work?.discarded) {
+    offerUndo("You have started again.", work.discarded, hasEarlier ? [choiceOf(earlier, adopt)] : []);
   } else if (work?.latest) {
     notify("hint", "Your earlier work is restored.");
-  } else if (earlier) {
-    notify("offer", "You have worked on another link, which may be an earlier version of this exercise.", [adoption(earlier)]);
   }
   return work?.latest?.files ?? {};
 }
@@ -175,11 +188,9 @@ function openWork(slot, earlier) {
 /** Offers work from the menu whose link is unknown. */
 function offerUnlinkedWork(/** @type {StoredWork} */ other) {
   const save = { label: "Download that work", run: () => encodeFiles(other.files).forEach((data, name) => download(name, data)) };
-  notify("hint", "The link of that work was not stored.", work ? [adoption(other), save] : [save]);
+  const adoption = { label: "Continue it here", run: () => void adopt(other) };
+  notify("hint", "The link of that work was not stored.", work ? [adoption, save] : [save]);
 }
-
-/** @type {(other: StoredWork) => Action} */
-const adoption = (other) => ({ label: "Continue it here", run: () => void adopt(other) });
 
 /** Starts with other work, and offers to return to the work that it replaces. */
 async function adopt(/** @type {StoredWork} */ other) {
@@ -211,9 +222,10 @@ async function restartWith(change) {
   return work === current;
 }
 
-/** @type {(report: string, replaced: StoredWork) => void} */
-function offerUndo(report, replaced) {
-  notify("offer", report, [{ label: "Undo", run: () => void restartWith((current) => current.replace(replaced)) }]);
+/** @type {(report: string, replaced: StoredWork, others?: Action[]) => void} */
+function offerUndo(report, replaced, others = []) {
+  const undo = { label: "Undo", run: () => void restartWith((current) => current.replace(replaced)) };
+  notify("offer", report, [undo, ...others]);
 }
 
 const offers = {
@@ -290,10 +302,11 @@ function receive(message) {
 }
 
 /** @param {FromWorker & { type: "work" }} message */
-function storeWork({ files, error, hasNewWrite }) {
+function storeWork(message) {
+  const { files, error, hasNewWrite } = message;
   if (error) return work?.fail(error);
   /** @type {StoredWork | undefined} */
-  const reported = "session.kv" in files ? { version: 1, files, score: score() } : undefined;
+  const reported = "session.kv" in files ? { version: 1, files, score: score(), onlyReads: !message.hasWrites } : undefined;
   if (!hasNewWrite) return work?.update(reported);
   dismiss("offer");
   work?.replace(reported);
@@ -312,7 +325,7 @@ function updateTask(reported) {
 function updateView(reported) {
   view = reported;
   usesTab.onDashboard = Boolean(view.usesTab);
-  if (view.lesson && !view.lesson.isCounterexample) {
+  if (view.lesson && !view.lesson.counterexample) {
     places.set(running.fragment, view.lesson);
     places.set(fragmentOfStart, view.lesson); // the menu's link names no step
   }
@@ -334,13 +347,14 @@ async function openTyped({ kind, name }) {
   if (worker === waiting) send({ type: "stay" });
 }
 
-/** Copies a link to the first page, to the step of the lesson, or else to the session. */
+/** Copies a link to the first page, to the step of the counterexample or the lesson, or else to the session. */
 async function copyLink() {
   const url = new URL(location.href);
+  if (view.lesson?.counterexample) return copyCounterexampleLink(view.lesson.counterexample, view.lesson.step);
   if (running.fragment === "") return copy(url.href, "link to this page");
   if (!worker) return end("The session has ended, so it has no link.");
   const saveSession = () => send({ type: "save" });
-  if (!view.lesson || view.lesson.isCounterexample) return saveSession();
+  if (!view.lesson) return saveSession();
   if (!["dash", "lesson"].includes(running.args[0] ?? "")) return saveSession();
 
   const { step } = view.lesson;
@@ -355,12 +369,24 @@ async function copyLink() {
   return copy(url.href, what, [{ label: "Link to my statements instead", run: saveSession }]);
 }
 
+/** @type {(script: string, step: number) => Promise<void>} */
+async function copyCounterexampleLink(script, step) {
+  const url = new URL(location.href);
+  const args = ["dash", counterexampleFile, ...(step > 0 ? ["--step", `${step}`] : [])];
+  url.hash = await encodeLink({ args, files: encodeFiles({ [counterexampleFile]: script }), format: latestFormat });
+  await copy(url.href, step > 0 ? `link to step ${step} of this counterexample` : "link to this counterexample");
+}
+
 /** @param {FromWorker & { type: "saved" }} saved */
 async function copySessionLink({ files, error }) {
   if (error) return notify("hint", `There is no link: ${error}`);
   const url = new URL(location.href); // serves for a session without statements
-  if (Object.keys(files).length > 0) {
-    const run = { args: ["resume", "session.kv"], files: new Map([...(exercise?.files ?? []), ...encodeFiles(files)]) };
+  const { "session.kv": script, ...attachments } = files;
+  if (script !== undefined) {
+    let name = "session.kv";
+    while (exercise?.files.has(name)) name = "my-" + name;
+    const own = encodeFiles({ ...attachments, [name]: script });
+    const run = { args: ["resume", name], files: new Map([...(exercise?.files ?? []), ...own]) };
     if (isDashboard()) run.args.push("--dash");
     if (exercise) run.args.push("--", ...exercise.args);
     // A rubric keeps the format of its link. The session's script names its own.
@@ -434,13 +460,15 @@ const actions = {
   },
   again: () => open(fragmentOfStart),
   add: () => filePicker.click(),
-  restart: offers.restart.run,
+  restart: () => (view.lesson?.counterexample ? act("restart") : offers.restart.run()),
   switch() {
     if (isDashboard()) act("quit");
     else enterLine("DASHBOARD");
     focusTerminal();
   },
   download() {
+    const script = view.lesson?.counterexample;
+    if (script) return download(counterexampleFile, new TextEncoder().encode(script));
     allowDownloads();
     if (worker) send({ type: "saveAs", file: task ? `${task.name}-submission.kv` : "my-session.kv" });
     else end("The session has ended. Continue it, to download your work.");

@@ -8,7 +8,10 @@ import { showAccount, showWelcome } from "./welcome.js";
 const titles = {
   welcome: "Watch a distributed transaction, and break it", session: "Your own cluster", exercise: "", other: "",
 };
-/** @type {keyof typeof titles} */
+/** @typedef {keyof typeof titles} Mode */
+/** The mode and the title of the page's own run. A counterexample replaces them while it is open. */
+const own = { mode: /** @type {Mode} */ ("other"), title: "" };
+/** @type {Mode} what the panel is laid out for */
 let mode = "other";
 /** @type {Entry[]} in the order of the courses */
 let lessons = [];
@@ -28,20 +31,36 @@ const announced = { revision: 0, batch: 0, overlay: "", results: /** @type {stri
 /** Returns words that a phone has no room for. */
 const wide = (/** @type {string} */ text) => create("span", { className: "wide" }, text);
 
-/** Sets the heading and the title of the tab. */
+/** Sets the heading and the title of the tab, for the page's own run. */
 export function showTitle(/** @type {string} */ title) {
+  own.title = title;
+  drawTitle();
+}
+
+function drawTitle() {
+  const title = shown.lesson?.counterexample ? shown.lesson.title : own.title;
   if (fill("title", title || "conclave")) document.title = title ? `${title.replace(/\.$/, "")} · conclave` : "conclave";
 }
 
 /** Empties the panel for a new run. */
-export function resetPanel(/** @type {keyof typeof titles} */ next) {
-  mode = part("panel").className = next;
-  showTitle(titles[mode]);
+export function resetPanel(/** @type {Mode} */ next) {
+  own.mode = next;
+  shown = {};
+  showTitle(titles[next]);
   for (const id of ["task", "points", "criteria", "related"]) fill(id);
+  arrangePanel();
+}
+
+/** Shows the parts of the panel that the own run needs, or else a counterexample, which is laid out as a lesson. */
+function arrangePanel() {
+  const isCounterexample = Boolean(shown.lesson?.counterexample);
+  mode = part("panel").className = isCounterexample ? "other" : own.mode;
   for (const id of ["welcome", "session", "exercise"]) part(id).hidden = id !== mode;
-  part("work-buttons").hidden = mode !== "session" && mode !== "exercise";
+  const keepsWork = mode === "session" || mode === "exercise";
+  part("work-buttons").hidden = !keepsWork && !isCounterexample;
   fill("download", "Download", wide(mode === "exercise" ? " the submission" : " as a script"));
   part("reading").scrollTop = 0;
+  drawTitle();
 }
 
 const listItem = /^([-*•]|\(?(\d+|[a-z]|[ivx]+)[.)]) /i;
@@ -101,9 +120,11 @@ const focusFallbacks = ["welcome-buttons", "next", "onward", "again", "reading"]
 /** @param {View} view */
 export function showView(view) {
   const { lesson, welcome, question, results = [], nodes = [], offers = [], isDashboard } = view;
+  const hasOtherRun = lesson?.counterexample !== shown.lesson?.counterexample;
   shown = view;
   const focused = document.activeElement;
   const hadFocus = part("panel").contains(focused);
+  if (hasOtherRun) arrangePanel();
   const wasAsking = awaitsAnswer;
   showLesson(view);
   const hasNewChoices = showWelcome(view, lessons, (name, text) => act?.(name, text));
@@ -217,7 +238,7 @@ function showLesson({ lesson, question, isDashboard, isPlaying }) {
   part("panel").classList.toggle("started", Boolean(lesson?.step));
   part("lesson-buttons").hidden = !lesson;
   if (!lesson) return;
-  showTitle(lesson.title);
+  if (!lesson.counterexample) showTitle(lesson.title);
   steps.shown = lesson.step;
 
   const at = lessons.findIndex(({ title }) => title === lesson.title);
@@ -231,7 +252,7 @@ function showLesson({ lesson, question, isDashboard, isPlaying }) {
   button("next").hidden = lesson.hasEnded || Boolean(isPlaying);
   fill("play", isPlaying ? "Pause" : "Play");
   button("play").hidden = lesson.hasEnded || !isDashboard;
-  button("again").hidden = !lesson.hasEnded || Boolean(lesson.isCounterexample);
+  button("again").hidden = !lesson.hasEnded || Boolean(lesson.counterexample);
   Object.assign(button("back"), { hidden: !isDashboard, disabled: lesson.step === 0 });
 }
 

@@ -11,12 +11,23 @@ import { drive, launch, setting } from "./harness.js";
 const { browser, base, stop } = await launch();
 const scratch = mkdtempSync(join(tmpdir(), "rubric-test"));
 const page = await browser.newPage();
-const { shows, enter, press, says } = drive(page);
+const { shows, enter, notifies, press, says } = drive(page);
 after(() => stop().finally(() => rmSync(scratch, { recursive: true })));
+
+/** @type {(args: string[], input?: string) => string} */
+const native = (args, input) => execFileSync(setting("CONCLAVE_TEST_BINARY"), args, { cwd: scratch, encoding: "utf8", input });
+
+async function downloadSubmission() {
+  const download = page.waitForEvent("download");
+  await press("Download the submission");
+  await (await download).saveAs(join(scratch, "download.kv"));
+}
 
 /**
  * The tasks of a rubric are worth 1, 2, 4 and so on, so a score tells which have passed. The answer fails the last.
- * @type {{ name: string, setup: string, prologue?: string, tasks: string[], files?: Record<string, string>, answer: string }[]}
+ * files are the teacher's, and added are the student's.
+ * @type {{ name: string, setup: string, prologue?: string, tasks: string[], files?: Record<string, string>,
+ *   added?: Record<string, string>, answer: string }[]}
  */
 const rubrics = [
   {
@@ -37,9 +48,17 @@ const rubrics = [
   {
     name: "import",
     setup: "IMPORT keys.csv PREFIX old/",
-    tasks: ["EVENT op=statement statement=IMPORT session=a", "GET k => 7", "GET z => 1"],
+    tasks: ["EVENT op=statement statement=IMPORT session=a", 'EVENT op=statement value="IMPORT keys.csv"', "GET k => 7", "GET z => 1"],
     files: { "keys.csv": "key,value\nk,7\n" },
     answer: "a: IMPORT keys.csv",
+  },
+  {
+    name: "same-names",
+    setup: "IMPORT data.csv",
+    tasks: ["GET teacher => 1", "GET student => 2", "SOURCE check.kv"],
+    files: { "data.csv": "key,value\nteacher,1\n", "check.kv": "GET z => 1\n" },
+    added: { "data.csv": "key,value\nstudent,2\n", "check.kv": "SAY All is well.\n" },
+    answer: "IMPORT data.csv",
   },
   {
     name: "patterns",
@@ -71,34 +90,53 @@ const rubrics = [
   },
 ];
 
-for (const { name, setup, prologue = "", tasks, files = {}, answer } of rubrics) {
+for (const { name, setup, prologue = "", tasks, files = {}, added, answer } of rubrics) {
   test(`the rubric "${name}" gives one score in grade, in exercise, on the site, and for the download`, async () => {
     const rubric = `${name}.kv`;
     const marked = tasks.map((task, i) => `# task (${2 ** i} points): number ${i + 1}\n${task}\n`);
     const text = `${setup}\n# submission\n${prologue}\n${marked.join("")}`;
-    for (const [file, content] of Object.entries({ ...files, [rubric]: text, "answer.kv": answer + "\n" })) {
+    // Gradescope takes a folder with exactly one script.
+    const handedIn = Object.entries(added ?? {}).filter(([file]) => !file.endsWith(".kv")).concat([["answer.kv", answer + "\n"]])
+      .map(([file, content]) => /** @type {const} */ ([`${name}/jo/${file}`, content]));
+    for (const [file, content] of [...Object.entries({ ...files, [rubric]: text }), ...handedIn]) {
       mkdirSync(dirname(join(scratch, file)), { recursive: true });
       writeFileSync(join(scratch, file), content);
     }
-    /** @type {(args: string[], input?: string) => string} */
-    const native = (args, input) => execFileSync(setting("CONCLAVE_TEST_BINARY"), args, { cwd: scratch, encoding: "utf8", input });
-    const grade = (/** @type {string} */ file) => JSON.parse(native(["grade", "--rubric", rubric, "--json", file])).score;
+    const grade = (/** @type {string} */ path, flag = "--json") => JSON.parse(native(["grade", "--rubric", rubric, flag, path])).score;
     const [score, maxScore] = [2 ** (tasks.length - 1) - 1, 2 ** tasks.length - 1];
 
-    assert.equal(grade("answer.kv"), score);
-    assert.match(native(["exercise", rubric, "--start"], `${answer}\nSCORE\n`), new RegExp(`\\b${score}\\s+${maxScore}\\s+total`));
+    assert.equal(grade(`${name}/jo`, "--gradescope"), score);
+    const typed = added ? `SOURCE ${name}/jo/answer.kv` : answer;
+    assert.match(native(["exercise", rubric, "--start"], `${typed}\nSCORE\n`), new RegExp(`\\b${score}\\s+${maxScore}\\s+total`));
 
     await page.goto(native(["link", rubric, ...Object.keys(files), "--base", base]).trim());
     await says(new RegExp(`Points: \\d+ of ${maxScore}$`));
     await shows("kv>");
+    if (added) {
+      await page.setInputFiles("#files", Object.entries(added).map(([file, content]) =>
+        ({ name: file, mimeType: "text/plain", buffer: Buffer.from(content) })));
+      await notifies("Added");
+    }
     await enter(`${answer}\nSELECT 6 * 7000;`, "42000");
     await says(`Points: ${score} of ${maxScore}`);
     await page.waitForFunction((link) => Object.values(localStorage).some((work) => work.includes(link) && work.includes("7000")), rubric);
     await page.reload();
     await says(`Points: ${score} of ${maxScore}`);
-    const download = page.waitForEvent("download");
-    await press("Download the submission");
-    await (await download).saveAs(join(scratch, "download.kv"));
+    await downloadSubmission();
     assert.equal(grade("download.kv"), score);
   });
 }
+
+test("a download is graded on a set-up that has been corrected since", async () => {
+  const rubric = (/** @type {number} */ coins) =>
+    writeFileSync(join(scratch, "bob.kv"), `PUT bob ${coins}\n# submission\n# task (3 points): 5 more\nGET bob => ${coins + 5}\n`);
+  rubric(10);
+  await page.goto(native(["link", "bob.kv", "--base", base]).trim());
+  await says("Points: 0 of 3");
+  await shows("kv>");
+  await enter("INCR bob 5", "committed");
+  await says("Points: 3 of 3");
+  await downloadSubmission();
+  rubric(20);
+  assert.equal(JSON.parse(native(["grade", "--rubric", "bob.kv", "--json", "download.kv"])).score, 3);
+});

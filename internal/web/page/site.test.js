@@ -127,9 +127,28 @@ test("a counterexample is played beside the user's cluster", async () => {
   await enter("DASHBOARD COUNTEREXAMPLE", "q returns to your cluster");
   await page.keyboard.press("g");
   await shows("CHECK failed");
+  assert.match(await page.title(), /counterexample/i);
+  await press("Start again");
+  await page.locator("#position", { hasText: /^\d+ steps$/ }).waitFor();
+  const download = page.waitForEvent("download");
+  await press("Download");
+  const downloaded = readFileSync(await (await download).path(), "utf8");
+  assert.match(downloaded, /CLUSTER SITES Bank.*CHECK/s);
+  assert.doesNotMatch(downloaded, /bob/);
+  await page.click("#next");
+  await says(/^Step \d+ of/);
+  await page.click("#copy");
+  await notifies("of this counterexample");
+  const link = new URL(await page.inputValue("#link")).hash;
   await press("Return to your cluster");
   await shows("kv>");
+  await says("Your own cluster");
+  assert.equal(await page.title(), "Your own cluster · conclave");
+  await page.click("#terminal"); // the link to copy has taken the focus
   await enter("INCR bob 70", "77");
+  await open(link);
+  await says(/^Step \d+ of/);
+  await shows("Paris");
 });
 
 test("a linked script goes on after a violated invariant", async () => {
@@ -155,6 +174,22 @@ test("exercises have a SCORE, also in a copied link", async () => {
   await followCopiedLink();
   await shows("42000");
   await enter("SCORE", /7\s+7\s+total/);
+});
+
+test("a rubric may have the name of the stored work", async () => {
+  await open(nativeLink("session.kv", "INCR a 1\n# submission\n# task (7 points): a is 42000\nGET a => 42000\n"));
+  await shows("kv>");
+  await enter("INCR a 41999", "42000");
+  await says("Points: 7 of 7");
+  await page.reload();
+  await notifies("restored");
+  await says("Points: 7 of 7");
+  for (const copy of [1, 2]) {
+    await followCopiedLink();
+    await shows("SOURCE my-session.kv");
+    await says("Points: 7 of 7");
+    await enter(`SELECT 43000 + ${copy};`, `4300${copy}`);
+  }
 });
 
 test("files are dropped and downloaded", async () => {

@@ -53,6 +53,9 @@ export function readWork(slot, kind = "work") {
   }
 }
 
+/** Reports whether there is work with a statement that changes something. */
+export const hasWrites = (/** @type {StoredWork | undefined} */ work) => work !== undefined && !work.onlyReads;
+
 /**
  * Returns the slot for the work on what a link runs, or "" for a lesson or a command, which have none.
  * @type {(run: Run, site: Site) => string}

@@ -25,8 +25,14 @@ interface Action { label: string; run: () => void }
  * Work in local storage. files has the script session.kv, as SAVE writes it but without the set-up of an
  * exercise, and the files that it imports. score is like "7/10" in an exercise, and otherwise "". Work on a
  * link also has that link's fragment, and the time of its last change, unless the first release stored it.
+ * onlyReads means that no statement changes anything; work that lacks the key counts as having a write.
  */
-interface StoredWork { version: 1; files: Record<string, string>; score: string; link?: string; time?: number }
+interface StoredWork {
+  version: 1; files: Record<string, string>; score: string; link?: string; time?: number; onlyReads?: boolean;
+}
+
+/** Work on a link, with what names it for the student. file and date are "" if they are unknown. */
+interface LinkedWork { work: StoredWork; heading: string; file: string; date: string; hasLink: boolean }
 
 // The Go package repl/course/webpage documents the next eight types.
 
@@ -40,7 +46,7 @@ interface Account { summary: string; steps?: string[]; rule: string; lesson: str
 interface Welcome { caption?: string[]; choices?: Offer[]; hasStopped: boolean; balances: string }
 interface Lesson {
   number: number; title: string; step: number; steps: number; answers: Record<number, string>;
-  caption?: string[]; hasEnded: boolean; isOffScript: boolean; isCounterexample?: boolean; score: string; next: string;
+  caption?: string[]; hasEnded: boolean; isOffScript: boolean; counterexample?: string; score: string; next: string;
 }
 interface Question { text: string; choices?: string[]; picked: number; answer: string; isRight: boolean; solution: string }
 interface Exercise {
@@ -49,7 +55,7 @@ interface Exercise {
 }
 interface Criterion { name: string; points: number; isMet: boolean; hint: string }
 
-type ActionName = "next" | "back" | "play" | "return" | "answer" | "run" | "choose" | "revisit" | "quit";
+type ActionName = "next" | "back" | "play" | "return" | "restart" | "answer" | "run" | "choose" | "revisit" | "quit";
 
 type FromLoader =
   | { type: "site"; site: Site }
@@ -76,7 +82,7 @@ type FromWorker =
   | { type: "file"; name: string; data: Uint8Array<ArrayBuffer> }
   | { type: "state"; name: string; text: string }
   | { type: "saved"; files: Record<string, string>; error: string }
-  | { type: "work"; files: Record<string, string>; error: string; hasNewWrite?: boolean }
+  | { type: "work"; files: Record<string, string>; error: string; hasWrites?: boolean; hasNewWrite?: boolean }
   | { type: "stored" } // all work is reported
   | { type: "view" | "exercise"; json: string } // of a View or an Exercise
   | { type: "open"; kind: "lesson" | "exercise"; name: string }

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, afterEach, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { drive, launch, packed, setting } from "./harness.js";
+import { checkAccessibility, drive, launch, packed, setting } from "./harness.js";
 
 const { browser, base, host, stop } = await launch();
 const folder = setting("CONCLAVE_TEST_SITE");
@@ -152,6 +152,49 @@ test("a corrected rubric offers the earlier work, and the menu lists the work on
   await says("Set a to tree.");
   await choose(/rubric.kv.*0\/7/);
   await says("another week");
+});
+
+test("a corrected rubric names the work that it offers, until the first write", async () => {
+  const { page, says, press, notifies, enter, shows, choose } = await newProfile();
+  const homework = (/** @type {number} */ n, /** @type {string} */ task) => `${base}#run=exercise+hw.kv+--start&file=hw.kv:` +
+    packed(`# Homework ${n}\n#\n# ${task}\n# submission\n# task (${n} points): added\nGET a => ${n}\n`);
+  const stored = (/** @type {string} */ text) =>
+    page.waitForFunction((part) => Object.entries(localStorage).some(([key, work]) => key.includes(":work.") && work.includes(part)), text);
+  for (const n of [1, 2]) {
+    await page.goto(homework(n, "Add."));
+    await says(`Points: 0 of ${n}`);
+    await shows("kv>");
+    await enter(`INCR a ${n}`, "committed");
+    await stored(`"${n}/${n}"`);
+  }
+  const offer = /^You have worked on another link.*“Homework 1” \(hw\.kv, .*\d{4}.*, 1\/1 points\)\.$/;
+  await page.goto(homework(1, "Add one."));
+  await notifies(offer);
+  await shows("kv>");
+  await enter("GET probe", "GET probe");
+  await stored("GET probe");
+  await page.reload();
+  await shows("GET probe");
+  await notifies(offer);
+
+  // The link with the GET is the latest of this heading, but it has no work to continue.
+  await page.goto(homework(1, "Add 1 to a."));
+  await says("Add 1 to a.");
+  await notifies(offer);
+  await press("Other work");
+  assert.equal(await page.locator("#actions button").count(), 2);
+  await checkAccessibility(page);
+  await press("Homework 2");
+  await shows("INCR a 2");
+  await press("Start again");
+  await notifies("started again");
+  await press("Other work");
+  await press("Homework 1");
+  await says("Points: 1 of 1");
+  await page.reload();
+  await notifies(/^Your earlier work is restored.$/);
+  await choose(/^Homework 2 hw\.kv, .*2\/2/);
+  await says("Points: 2 of 2");
 });
 
 test("a new homework with the same files opens empty", async () => {

@@ -9,6 +9,8 @@ const encoder = new TextEncoder();
 
 // The page stores the files in this folder. Its name is random, so that a link cannot write there.
 const stateFolder = `.state-${crypto.getRandomValues(new BigUint64Array(1))}/`;
+// A rubric reads its files in this folder, so that a file of the student cannot replace one of them.
+const originalFolder = `.original-${crypto.getRandomValues(new BigUint64Array(1))}/`;
 const files = new FileSystem((name, data) => {
   if (name.startsWith(stateFolder)) {
     post({ type: "state", name: name.slice(stateFolder.length), text: new TextDecoder().decode(data) });
@@ -50,6 +52,7 @@ const conclave = {
   /** @type {string | undefined} the stored script, if the page keeps the work */
   work: undefined,
   place: "", // JSON
+  originalFolder,
   isWelcome: false,
   reducesMotion: false,
   pending: () => typeahead.length,
@@ -155,7 +158,10 @@ function installFileSystem() {
 
 /** @param {ToWorker & { type: "start" }} message */
 function start({ program, run, linkFiles, size, state, work, place = "", isWelcome, reducesMotion }) {
-  for (const [name, data] of run.files) files.add(name, data);
+  for (const [name, data] of run.files) {
+    files.add(name, data);
+    files.add(originalFolder + name, data);
+  }
   for (const [name, text] of Object.entries(state)) files.add(stateFolder + name, encoder.encode(text));
   installFileSystem();
   keepsWork = work !== undefined;

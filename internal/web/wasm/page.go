@@ -30,6 +30,7 @@ func newPage() *webpage.Page {
 	page := &webpage.Page{
 		IsWelcome:      worker.Get("isWelcome").Truthy(),
 		ReducesMotion:  worker.Get("reducesMotion").Truthy(),
+		OriginalFolder: worker.Get("originalFolder").String(),
 		Actions:        make(chan webpage.Action),
 		SetForeground:  func(sessions any) { foreground = sessions.(*session.Sessions) },
 		DescribeNodes:  func() []string { return tui.DescribeNodes(foreground) },
@@ -194,6 +195,7 @@ func reportWork() bool {
 	} else {
 		before := numWrites
 		numWrites = webpage.CountWrites(saved[sessionFile])
+		work["hasWrites"] = numWrites > 0
 		work["hasNewWrite"] = numWrites > before
 	}
 	worker.Call("send", work)

@@ -28,6 +28,8 @@ type Page struct {
 	LinkFormat saveformat.Number
 
 	Actions chan Action // for the dashboard
+	// OriginalFolder has a copy of each file with which the program has started. The user's files do not replace those.
+	OriginalFolder string
 	// StoredWork is the script that the page has kept of an earlier visit, or "".
 	StoredWork string
 	// IsRevisit means that the dashboard has gone back into a commit. The sessions then lack the user's later
@@ -79,7 +81,7 @@ func (p *Page) TakePlace() Place {
 
 // Action is a press on a button of the panel.
 type Action struct {
-	Name string `json:"name"` // next, back, play, return, answer, run, choose or quit
+	Name string `json:"name"` // next, back, play, return, restart, answer, run, choose, revisit or quit
 	Text string `json:"text"` // the answer, or the statement to run; "" resumes
 }
 
@@ -160,8 +162,8 @@ type Lesson struct {
 	Next     string   `json:"next"`  // the lesson that the caption recommends
 
 	IsOffScript bool `json:"isOffScript"` // the student has changed the run
-	// IsCounterexample means that the script is EXPLORE's. The page's address does not lead to it.
-	IsCounterexample bool `json:"isCounterexample,omitempty"`
+	// Counterexample is the text of the script if it is EXPLORE's, to which the page's address does not lead.
+	Counterexample string `json:"counterexample,omitempty"`
 }
 
 // AddCaption adds lines to the caption. A line that recommends a lesson sets Next instead.
