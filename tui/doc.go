@@ -97,8 +97,8 @@
 //
 // # Output
 //
-// A frame is adapted to the terminal (terminal_model.go), made to cover every cell (repaint.go), and given to
-// Bubble Tea's renderer. The renderer writes the changed cells through terminalOutput (run_output.go).
+// A frame is adapted to the terminal (terminal_model.go), and given to Bubble Tea's renderer, which writes the
+// changed cells. The output of another process therefore stays on the screen until Ctrl-L.
 //
 // # Packages
 //

@@ -91,10 +91,9 @@ func Run(w *World) (*session.Failure, error) {
 	m, root := newProgramModel(w)
 	m.ui.State.IsASCII = w.symbols == asciiSymbols
 	adapter := &terminalModel{inner: root, world: w, state: &m.ui.State}
-	repainting := &repaintingModel{inner: adapter, dash: m}
-	recovering := &recoveringModel{inner: repainting, quit: func() { w.program.Quit() }}
+	recovering := &recoveringModel{inner: adapter, quit: func() { w.program.Quit() }}
 	p := tea.NewProgram(recovering,
-		tea.WithInput(w.In), tea.WithOutput(terminalOutput{w.Out}), tea.WithWindowSize(terminal.Size(w.Out)),
+		tea.WithInput(w.In), tea.WithOutput(w.Out), tea.WithWindowSize(terminal.Size(w.Out)),
 		// The frames have the terminal's colour depth already, which this profile leaves as it is.
 		tea.WithColorProfile(colorprofile.TrueColor),
 		tea.WithFPS(maxFrameRate),
@@ -105,7 +104,7 @@ func Run(w *World) (*session.Failure, error) {
 		keys, release := w.Terminal.Keys()
 		defer release()
 		w.Gate = keys
-		adapter.onFirstSize = func() { go forwardKeys(keys, p.Send) }
+		adapter.startInput = func() { go forwardKeys(keys, p.Send) }
 		// Shows registers a callback for a resize, and for the process being continued after a
 		// stop.
 		unregister := w.Terminal.Shows(func(resized bool) {

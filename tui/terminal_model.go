@@ -1,11 +1,15 @@
 package tui
 
 import (
+	"strings"
 	"time"
+	"unicode/utf8"
 
 	tea "charm.land/bubbletea/v2"
+	"github.com/charmbracelet/x/ansi"
 
 	"conclave/repl/course/webpage"
+	"conclave/repl/terminal"
 	"conclave/tui/internal/screen"
 	"conclave/util/text/ascii"
 )
@@ -18,8 +22,8 @@ type terminalModel struct {
 	// state is that of the dashboard's screen. It says whether the symbols become ASCII.
 	state *screen.State
 	width int
-	// onFirstSize, if not nil, starts the input. The effect of a key may depend on the screen's size.
-	onFirstSize func()
+	// startInput, if not nil, starts to forward the keys.
+	startInput func()
 	// isStarting is true until firstFrameDelay has passed. The screen is blank meanwhile.
 	isStarting bool
 }
@@ -33,12 +37,37 @@ type firstFrameTick struct{}
 func (m *terminalModel) Init() tea.Cmd {
 	// Bubble Tea has yet to write a frame.
 	m.world.queryTerminal()
+	// The effect of a key may depend on the screen's size.
+	sizeCmd := m.setFirstSize()
+	if m.startInput != nil {
+		m.startInput()
+	}
 	if isInBrowser := webpage.Current != nil; isInBrowser {
 		// A web page is sent no query.
-		return m.inner.Init()
+		return tea.Batch(sizeCmd, m.inner.Init())
 	}
 	m.isStarting = true
-	return tea.Batch(m.inner.Init(), after(firstFrameDelay, firstFrameTick{}))
+	return tea.Batch(sizeCmd, m.inner.Init(), after(firstFrameDelay, firstFrameTick{}))
+}
+
+// Bubble Tea drops the WindowSizeMsg of a window that exceeds these limits.
+const (
+	maxWindowSide  = 4096
+	maxWindowCells = 1 << 20
+)
+
+// setFirstSize gives the model the terminal's size, without waiting for Bubble Tea to report it. Of a window that
+// is too large for Bubble Tea, the dashboard uses a part.
+func (m *terminalModel) setFirstSize() tea.Cmd {
+	columns, rows := terminal.Size(m.world.Out)
+	size := tea.WindowSizeMsg{Width: min(columns, maxWindowSide)}
+	size.Height = min(rows, maxWindowSide, maxWindowCells/size.Width)
+	_, cmd := m.Update(size)
+	if size.Width == columns && size.Height == rows {
+		return cmd
+	}
+	// The renderer must use that part too.
+	return tea.Batch(cmd, func() tea.Msg { return size })
 }
 
 func (m *terminalModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
@@ -51,9 +80,6 @@ func (m *terminalModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
 		// The rows of an earlier frame may have wrapped.
 		return m, tea.ClearScreen
 	case tea.WindowSizeMsg:
-		if m.width == 0 && m.onFirstSize != nil {
-			m.onFirstSize()
-		}
 		m.width = msg.Width
 	}
 	m.inner, cmd = m.inner.Update(msg)
@@ -70,8 +96,34 @@ func (m *terminalModel) View() tea.View {
 		view.Content = ""
 	}
 	if m.state.IsASCII {
-		view.Content = ascii.Replace(view.Content)
+		view.Content = protectWidenedLetters(ascii.Replace(view.Content), m.width)
 	}
-	view.Content = protectRows(view.Content, m.width, m.state.IsASCII)
 	return view
+}
+
+// protectWidenedLetters keeps a frame in ASCII form readable on a terminal that draws letters such as é and я
+// in two cells. The renderer counts one, so its updates would land in the wrong columns, and the row would wrap.
+// But it rewrites a row whole, and without wrapping, if the row has a wide character. So each row with such
+// letters gets a wide space.
+func protectWidenedLetters(frame string, width int) string {
+	rows := strings.Split(frame, "\n")
+	for y, row := range rows {
+		if isASCII := utf8.RuneCountInString(row) == len(row); !isASCII {
+			rows[y] = withWideSpace(row, width)
+		}
+	}
+	return strings.Join(rows, "\n")
+}
+
+// withWideSpace puts an ideographic space, which takes two cells, where it moves the least text.
+func withWideSpace(row string, width int) string {
+	const wideSpace = "\u3000"
+	if ansi.StringWidth(row+wideSpace) <= width {
+		return row + wideSpace
+	}
+	if before, after, found := strings.CutLast(row, "  "); found {
+		return before + wideSpace + after
+	}
+	// This pushes out the last column, which is a margin or a border.
+	return strings.Replace(row, " ", wideSpace, 1)
 }

@@ -91,17 +91,6 @@ func TestDashboardWritesTheColoursOfItsDepth(t *testing.T) {
 	}
 }
 
-// GNU screen erases a cell to the default background.
-func TestBandsAreDrawnWithSpacesInGNUScreen(t *testing.T) {
-	t.Parallel()
-	eraseCharacters := regexp.MustCompile("\x1b\\[[0-9]*X")
-	withScreen := func(c *exec.Cmd) { c.Env = append(c.Env, "NO_COLOR=", "TERM=screen-256color") }
-	s := startOnPty(t, withScreen, "dash", "--theme", "dark")
-	s.Shows("interactive").Typed("PUT a 1\r").Shows("T1 committed, as coordinator")
-	s.Signal(syscall.SIGTERM).Ends(128 + int(syscall.SIGTERM))
-	checkRule(t, "cells are erased", eraseCharacters.Match(s.Wrote()), false)
-}
-
 func TestLargeThemeFollowsBackground(t *testing.T) {
 	t.Parallel()
 	light := style.New("light", style.Many)

@@ -73,6 +73,8 @@ func (ms *modes) apply(m mode) {
 		attr.Lflag &^= unix.ECHO | unix.ECHONL | unix.ICANON | unix.IEXTEN
 		attr.Cflag = attr.Cflag&^(unix.CSIZE|unix.PARENB) | unix.CS8
 		attr.Cc[unix.VMIN], attr.Cc[unix.VTIME] = 1, 0
+		// Bubble Tea's renderer assumes that a newline also returns the carriage, even after `stty raw`.
+		attr.Oflag |= unix.OPOST | unix.ONLCR
 	}
 	if m == modeRunning {
 		// Ctrl-Z would stop the process without restoring the terminal.

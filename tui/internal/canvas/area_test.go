@@ -123,7 +123,7 @@ func TestOnlySpacesWithoutABackgroundJoinARun(t *testing.T) {
 	rendered := ""
 	for _, run := range want {
 		c.All().Put(run.X, 0, run.Text, run.Ink)
-		if rendered += st.Open(run.Ink) + run.Text; run.Ink != style.Text {
+		if rendered += st.Open(run.Ink) + strings.Replace(run.Text, "  ", "\x1b[8m  \x1b[28m", 1); run.Ink != style.Text {
 			rendered += style.Close
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"conclave/tui/internal/style"
+	"conclave/util/text/lazy"
 )
 
 // Canvas is a grid of W by H cells. Each has a style.Ink, which names its style independently of
@@ -79,6 +80,9 @@ func (c *Canvas) Render(st *style.Styles) string {
 		for _, run := range c.Runs(y, st) {
 			open := st.Open(run.Ink)
 			b.WriteString(open)
+			if st.Ground(run.Ink) {
+				run.Text = concealPadding(run.Text)
+			}
 			b.WriteString(run.Text)
 			if open != "" {
 				b.WriteString(style.Close)
@@ -86,6 +90,17 @@ func (c *Canvas) Render(st *style.Styles) string {
 		}
 	}
 	return b.String()
+}
+
+// padding matches the spaces that a renderer may draw by erasing cells.
+var padding = lazy.Regexp(` {2,}| $`)
+
+// concealPadding gives the padding of a coloured band the attribute "concealed", which does not change how a space
+// looks. Bubble Tea's renderer then writes those spaces. It would otherwise erase their cells, and in GNU screen an
+// erased cell has no background colour.
+func concealPadding(text string) string {
+	const conceal, reveal = "\x1b[8m", "\x1b[28m"
+	return padding().ReplaceAllString(text, conceal+"${0}"+reveal)
 }
 
 // Run is a sequence of cells of one row that share a style.

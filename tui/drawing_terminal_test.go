@@ -14,29 +14,34 @@ import (
 	"conclave/tui/internal/style"
 )
 
-func TestScreenIsRepaintedAfterOutputOfAnotherProcess(t *testing.T) {
+func TestCtrlLRemovesOutputOfAnotherProcess(t *testing.T) {
 	t.Parallel()
 	// This output scrolls the screen, and leaves text in cells that the dashboard has blank.
 	otherOutput := ansi.CursorPosition(1, 24) + strings.Repeat("#", 200)
-	for _, test := range []struct {
-		args []string
-		// before and after are in the header before and after the keys.
-		before, keys, after string
-	}{
-		{[]string{"dash", "hello", "--step", "5"}, "step 5 of", "  ", "step 7 of"},
-		{[]string{"dash"}, "interactive", " ", "interactive"},
-		{[]string{"dash"}, "interactive", "\r", "interactive"},
-		{[]string{"dash"}, "interactive", "PUT bob 1\r", "interactive"},
-	} {
-		s := startOnPty(t, nil, test.args...).Shows(test.before)
-		s.Interject(otherOutput).Typed(test.keys).Await("a repaint", func(screen string) bool {
-			header, _, _ := strings.Cut(screen, "\n")
-			return strings.Contains(header, test.after) && !strings.Contains(screen, "#")
+	for header, args := range map[string][]string{"step 5 of": {"dash", "hello", "--step", "5"}, "interactive": {"dash"}} {
+		s := startOnPty(t, nil, args...).Shows(header)
+		s.Interject(otherOutput).Typed("\x0c").Await("a redraw", func(screen string) bool {
+			firstRow, _, _ := strings.Cut(screen, "\n")
+			return strings.Contains(firstRow, header) && !strings.Contains(screen, "#")
 		})
-		if bytes.Contains(s.Wrote(), []byte(ansi.EraseEntireScreen)) {
-			t.Errorf("%q: the screen is erased, which flickers", test.keys)
-		}
 	}
+}
+
+func TestStepWritesOnlyChangedRows(t *testing.T) {
+	t.Parallel()
+	s := startOnPty(t, nil, "dash", "hello", "--step", "5").Shows("q quit")
+	before := len(s.Wrote())
+	s.Typed(" ").Shows("step 6 of").Typed("q").Ends(0)
+	if output := s.Wrote()[before:]; bytes.Contains(output, []byte("conclave  ")) {
+		t.Errorf("the header is written again: %q", output)
+	}
+}
+
+func TestKeysWorkInAWindowThatIsTooWideForBubbleTea(t *testing.T) {
+	t.Parallel()
+	s := repltest.NewScreen(t, []string{"CONCLAVE_HISTORY="}, []string{"dash"})
+	s.Resize(maxWindowSide+1, 24)
+	s.Start().Typed("GET a").Shows("kv> GET a").Typed("\x03\x04").Ends(0)
 }
 
 func TestTypedKeysCostFewBytes(t *testing.T) {
@@ -51,7 +56,7 @@ func TestTypedKeysCostFewBytes(t *testing.T) {
 
 func TestScreenIsTheSameWithoutNewlineTranslation(t *testing.T) {
 	t.Parallel()
-	// The renderer moves by newlines between the changed cells of a frame, so the screen must change without a repaint.
+	// The renderer moves by newlines between the changed cells of a frame, so the screen must change.
 	openAndCloseHelp := func(settings string) *repltest.Screen {
 		s := startOnPty(t, func(c *exec.Cmd) {
 			c.Path = "/bin/sh"
