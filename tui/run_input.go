@@ -6,6 +6,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 	uv "github.com/charmbracelet/ultraviolet"
 	"github.com/charmbracelet/x/ansi"
+
+	"conclave/repl/terminal"
 )
 
 // keySource is a terminal.Keys.
@@ -36,22 +38,13 @@ func forwardKeys(keys keySource, send func(tea.Msg)) {
 	}
 }
 
-// controlAliases has the keys that are the control characters of other keys. Some terminals tell them apart
-// unasked, and a program may have left a keyboard protocol on.
-var controlAliases = map[string]rune{"ctrl+m": tea.KeyEnter, "ctrl+i": tea.KeyTab, "ctrl+[": tea.KeyEscape}
-
 // decodeInput returns the message for one key, paste or mouse action, and nil for any other input.
 func decodeInput(input []byte) tea.Msg {
 	if text, isPaste := strings.CutPrefix(string(input), ansi.BracketedPasteStart); isPaste {
 		return tea.PasteMsg{Content: strings.TrimSuffix(text, ansi.BracketedPasteEnd)}
 	}
-	var decoder uv.EventDecoder
-	_, event := decoder.Decode(input)
-	switch event := event.(type) {
+	switch event := terminal.Decode(input).(type) {
 	case uv.KeyPressEvent:
-		if code, isAlias := controlAliases[event.String()]; isAlias {
-			return tea.KeyPressMsg{Code: code}
-		}
 		return tea.KeyPressMsg(event)
 	case uv.MouseClickEvent:
 		return tea.MouseClickMsg(event)

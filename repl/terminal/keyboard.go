@@ -202,8 +202,7 @@ func CanonicalLineSize() int {
 // escapeTimeout is how long an ESC that has arrived alone may still become a sequence.
 const escapeTimeout = 30 * time.Millisecond
 
-// readRawKey returns the bytes of the next key, or a whole paste, for the dashboard. A control string, such as
-// the reply to another program's query, is dropped.
+// readRawKey returns the bytes of the next key, escape sequence or whole paste, for the dashboard.
 func (k *keyboard) readRawKey(ready func() (bool, error)) (key []byte, err error) {
 	// An ESC that has arrived alone is not the prefix of an Alt key.
 	isLoneEscape := false

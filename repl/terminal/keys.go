@@ -9,7 +9,6 @@ import (
 
 	"conclave/repl/lang"
 	"conclave/util/text/kvtext"
-	"conclave/util/text/lazy"
 )
 
 // Keys delivers keys one at a time to a full-screen program such as the dashboard. A key is read
@@ -39,7 +38,8 @@ func (t *Terminal) Keys() (keys *Keys, release func()) {
 	}
 }
 
-// Read returns the bytes of one key, or of one bracketed paste with its brackets.
+// Read returns the bytes of one key or escape sequence, or of one bracketed paste with its brackets. Decode
+// tells which key they are.
 func (k *Keys) Read() ([]byte, error) {
 	key, err := k.keyboard.readRawKey(k.isReady)
 	k.keyboard.update(func() { k.ready = false }) // until Next is called
@@ -58,7 +58,7 @@ func (k *Keys) isReady() (bool, error) {
 func (k *Keys) Next() { k.keyboard.update(func() { k.ready = true }) }
 
 // nextRawKey returns the length of the first unit of input in b, or 0 if more is needed, and the
-// bytes to deliver to the dashboard, which are empty if the input is not a key. A statement that
+// bytes to deliver to the dashboard, which are empty for an empty paste. A statement that
 // arrives in one piece is delivered as a paste, so that its letters do not trigger key bindings.
 func nextRawKey(b []byte) (n int, key []byte) {
 	switch {
@@ -73,7 +73,7 @@ func nextRawKey(b []byte) (n int, key []byte) {
 		return n, escapeUndecodable(b[:n])
 	case b[0] == 0x1b && len(b) > 1:
 		n = sequenceLength(b)
-		return n, usualSequence(b[:n:n])
+		return n, b[:n:n]
 	}
 	if n = statementLength(b); n > 0 {
 		return n, asPaste(b[:n])
@@ -102,35 +102,6 @@ func escapeUndecodable(text []byte) (escaped []byte) {
 		text = text[size:]
 	}
 	return escaped
-}
-
-// usualSequences has the bytes that most terminals send for each key that the scanner knows in several forms.
-var usualSequences = map[string]string{
-	"up": "\x1b[A", "down": "\x1b[B", "right": "\x1b[C", "left": "\x1b[D",
-	"home": "\x1b[H", "end": "\x1b[F", "ctrl+right": "\x1b[1;5C", "ctrl+left": "\x1b[1;5D",
-	"alt+d": "\x1bd", keyEnter: "\r",
-}
-
-// keySequence matches the sequences that may be keys: a control sequence of ECMA-48, and the two
-// other forms of the first function keys.
-var keySequence = lazy.Regexp(`^\x1b(\[[0-?]*[ -/]*[@-~]|\[\[[A-E]|O[P-S])$`)
-
-// usualSequence replaces an escape sequence by the usual one for its key, so that a full-screen
-// program understands every sequence that the prompt does. It returns nil for a focus report, and
-// for a sequence that is neither a key nor a mouse action.
-func usualSequence(sequence []byte) []byte {
-	if isEscapeOrAltKey := utf8.RuneCount(sequence) <= 2; isEscapeOrAltKey {
-		return sequence
-	}
-	if usual := usualSequences[keyName(sequence)]; usual != "" {
-		return []byte(usual)
-	}
-	isFocusReport := hasPrefix(sequence, "\x1b[I", "\x1b[O")
-	isX10Mouse := hasPrefix(sequence, x10MousePrefix) && len(sequence) == x10MouseLength
-	if isX10Mouse || (keySequence().Match(sequence) && !isFocusReport) {
-		return sequence
-	}
-	return nil
 }
 
 // minKeywordLength is the length of the shortest keywords. Fewer letters are treated as keys.

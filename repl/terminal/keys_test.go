@@ -18,12 +18,11 @@ func TestNextRawKey(t *testing.T) {
 		"COMMIT;":                      pasted("COMMIT;"),
 		"bob: GET ö":                   pasted("bob: GET ö"),
 		"bbb: GET x":                   "<b><b><b><:>< >" + pasted("GET x"),
-		"\x1b[I\x1b[Oq":                "<q>",
-		"\x1b]11;rgb:ff/b/g\x1b\\q":    "<q>",
-		"\x1bP>|tmux 3.4\x1b\\\x1b[Aq": "<\x1b[A><q>",
-		"\x1bOz\x1bOAq":                "<\x1b[A><q>",
-		"\x1bOM\x1bOH\x1b[8~\n":        "<\r><\x1b[H><\x1b[F><\n>",
-		"\x1bOd\x1b[1;9C\x1b[3;5~":     "<\x1b[1;5D><\x1b[1;5C><\x1bd>",
+		"\x1b[I\x1b[Oq":                "<\x1b[I><\x1b[O><q>",
+		"\x1b]11;rgb:ff/b/g\x1b\\q":    "<\x1b]11;rgb:ff/b/g\x1b\\><q>",
+		"\x1bP>|tmux 3.4\x1b\\\x1b[Aq": "<\x1bP>|tmux 3.4\x1b\\><\x1b[A><q>",
+		"\x1bOz\x1bOAq":                "<\x1bOz><\x1bOA><q>",
+		"\x1bOM\x1b[8~\n":              "<\x1bOM><\x1b[8~><\n>",
 		"\x1b]q":                       "<\x1b]><q>",
 		"\x1b[M !!\x1b[<0;5;5Mq":       "<\x1b[M !!><\x1b[<0;5;5M><q>",
 		"\x1b":                         "<\x1b>",
@@ -60,7 +59,7 @@ func TestSequenceInTwoReads(t *testing.T) {
 			if cut == 1 && keys[0] == "\x1b" {
 				keys = keys[1:]
 			}
-			if !slices.Equal(keys, []string{string(usualSequence([]byte(sequence))), "q"}) {
+			if !slices.Equal(keys, []string{sequence, "q"}) {
 				t.Errorf("%q, cut at %d, is read as %q", sequence, cut, keys)
 			}
 		}

@@ -43,6 +43,7 @@ func TestScanner(t *testing.T) {
 		{"Shift-arrows", "\x1b[1;2C\x1b[1;2D", "<right><left>"},
 		{"Ctrl-arrows of rxvt", "\x1bOc\x1bOd", "<ctrl+right><ctrl+left>"},
 		{"Delete", "\x1b[3~", "<delete>"},
+		{"Ctrl-Delete, also of rxvt", "\x1b[3;5~\x1b[3^", "<alt+d><alt+d>"},
 		{"words", "\x1bb\x1bf\x1bd\x1b\x7f", "<alt+b><alt+f><alt+d><alt+backspace>"},
 		{"function keys", "\x1b[15~\x1bOP\x1b[24;2~x", "x"},
 		{"a mouse, a cursor report", "\x1b[<0;1;2M\x1b[12;40Rx", "x"},

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	uv "github.com/charmbracelet/ultraviolet"
 )
 
 // slowKeyboard returns a keyboard that receives each piece after a delay. It is for the fake
@@ -30,10 +32,14 @@ func promptInput(k *keyboard) (input string) {
 	return input
 }
 
-// dashboardInput returns all that the dashboard receives.
+// dashboardInput returns the text, the editing keys and the Escapes that the dashboard receives.
 func dashboardInput(k *keyboard) (input string) {
 	for key, err := k.readRawKey(alwaysReady); err == nil; key, err = k.readRawKey(alwaysReady) {
-		input += string(key)
+		event, _ := Decode(key).(uv.KeyPressEvent)
+		input += event.Text + keyName(key)
+		if event.Code == uv.KeyEscape {
+			input += keyEscape
+		}
 	}
 	return input
 }
@@ -58,23 +64,17 @@ func TestLineEndsDoNotDependOnReads(t *testing.T) {
 
 func TestUnboundSequencesLeaveTheLineAlone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		for sequence, isForwarded := range map[string]bool{
-			"\x1b[[A": true, "\x1b[[E": true, "\x1bOP": true, "\x1b[3^": true, "\x1b[3@": true,
-			"\x1b[97;5u": true, "\x1b[?2004;1$y": true, "\x1b[M !A": true,
-			"\x1bO2P": false, "\x1bO1;2P": false, "\x1bO ": false, "\x1b[[Z": false,
-			"\x1b[3$": false, "\x1b[23$": false, "\x1b[I": false, "\x1b[ 1x": false,
-			"\x1b]10;rgb:0/0/0\a": false, "\x1bP>|tmux\x1b\\": false,
+		for _, sequence := range []string{
+			"\x1b[[A", "\x1b[[E", "\x1bOP", "\x1b[3@", "\x1b[97;5u", "\x1b[?2004;1$y", "\x1b[M !A",
+			"\x1bO2P", "\x1bO1;2P", "\x1bO ", "\x1b[[Z", "\x1b[3$", "\x1b[23$", "\x1b[I", "\x1b[ 1x",
+			"\x1b]10;rgb:0/0/0\a", "\x1bP>|tmux\x1b\\",
 		} {
-			want := "ab"
-			if isForwarded {
-				want = "a" + sequence + "b"
-			}
 			for cut := range len(sequence) {
 				pieces := []string{"a" + sequence[:cut], sequence[cut:] + "b"}
 				if got := promptInput(slowKeyboard(time.Millisecond, pieces...)); got != "ab" {
 					t.Errorf("the prompt reads %q as %q", pieces, got)
 				}
-				if got := dashboardInput(slowKeyboard(time.Millisecond, pieces...)); got != want {
+				if got := dashboardInput(slowKeyboard(time.Millisecond, pieces...)); got != "ab" {
 					t.Errorf("the dashboard reads %q as %q", pieces, got)
 				}
 			}
