@@ -92,8 +92,14 @@ func Run(w *World) (*session.Failure, error) {
 	m.ui.State.IsASCII = w.symbols == asciiSymbols
 	adapter := &terminalModel{inner: root, world: w, state: &m.ui.State}
 	recovering := &recoveringModel{inner: adapter, quit: func() { w.program.Quit() }}
+	var output io.Writer = w.Out
+	size, isClipped := windowSize(w.Out)
+	if isClipped {
+		// Bubble Tea would ask a file for its real size, and allocate all those cells.
+		output = struct{ io.Writer }{w.Out}
+	}
 	p := tea.NewProgram(recovering,
-		tea.WithInput(w.In), tea.WithOutput(w.Out), tea.WithWindowSize(terminal.Size(w.Out)),
+		tea.WithInput(w.In), tea.WithOutput(output), tea.WithWindowSize(size.Width, size.Height),
 		// The frames have the terminal's colour depth already, which this profile leaves as it is.
 		tea.WithColorProfile(colorprofile.TrueColor),
 		tea.WithFPS(maxFrameRate),
@@ -110,9 +116,9 @@ func Run(w *World) (*session.Failure, error) {
 		unregister := w.Terminal.Shows(func(resized bool) {
 			if !resized {
 				p.Send(processContinuedMsg{})
-			} else if !hasResizeSignal {
-				columns, rows := terminal.Size(w.Out)
-				p.Send(tea.WindowSizeMsg{Width: columns, Height: rows})
+			} else if !hasResizeSignal || isClipped {
+				newSize, _ := windowSize(w.Out)
+				p.Send(newSize)
 			}
 		})
 		defer unregister()
@@ -146,6 +152,20 @@ func Run(w *World) (*session.Failure, error) {
 	}
 	// The user may have left a saved run between a difference and its end.
 	return cmp.Or(m.driver.Failed(), report.FirstDifference), err
+}
+
+// Bubble Tea drops the WindowSizeMsg of a window that exceeds these limits.
+const (
+	maxWindowSide  = 4096
+	maxWindowCells = 1 << 20
+)
+
+// windowSize returns the part of the terminal that the dashboard uses, and reports whether that is less than all.
+func windowSize(out *os.File) (size tea.WindowSizeMsg, isClipped bool) {
+	columns, rows := terminal.Size(out)
+	size.Width = min(columns, maxWindowSide)
+	size.Height = min(rows, maxWindowSide, maxWindowCells/size.Width)
+	return size, size.Width < columns || size.Height < rows
 }
 
 // maxFrameRate is Bubble Tea's highest. A key's result often follows another frame, and so waits for up to

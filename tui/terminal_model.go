@@ -9,7 +9,6 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"conclave/repl/course/webpage"
-	"conclave/repl/terminal"
 	"conclave/tui/internal/screen"
 	"conclave/util/text/ascii"
 )
@@ -38,7 +37,8 @@ func (m *terminalModel) Init() tea.Cmd {
 	// Bubble Tea has yet to write a frame.
 	m.world.queryTerminal()
 	// The effect of a key may depend on the screen's size.
-	sizeCmd := m.setFirstSize()
+	size, _ := windowSize(m.world.Out)
+	_, sizeCmd := m.Update(size)
 	if m.startInput != nil {
 		m.startInput()
 	}
@@ -48,26 +48,6 @@ func (m *terminalModel) Init() tea.Cmd {
 	}
 	m.isStarting = true
 	return tea.Batch(sizeCmd, m.inner.Init(), after(firstFrameDelay, firstFrameTick{}))
-}
-
-// Bubble Tea drops the WindowSizeMsg of a window that exceeds these limits.
-const (
-	maxWindowSide  = 4096
-	maxWindowCells = 1 << 20
-)
-
-// setFirstSize gives the model the terminal's size, without waiting for Bubble Tea to report it. Of a window that
-// is too large for Bubble Tea, the dashboard uses a part.
-func (m *terminalModel) setFirstSize() tea.Cmd {
-	columns, rows := terminal.Size(m.world.Out)
-	size := tea.WindowSizeMsg{Width: min(columns, maxWindowSide)}
-	size.Height = min(rows, maxWindowSide, maxWindowCells/size.Width)
-	_, cmd := m.Update(size)
-	if size.Width == columns && size.Height == rows {
-		return cmd
-	}
-	// The renderer must use that part too.
-	return tea.Batch(cmd, func() tea.Msg { return size })
 }
 
 func (m *terminalModel) Update(msg tea.Msg) (_ tea.Model, cmd tea.Cmd) {
