@@ -80,7 +80,7 @@ func (c *Canvas) Render(st *style.Styles) string {
 		for _, run := range c.Runs(y, st) {
 			open := st.Open(run.Ink)
 			b.WriteString(open)
-			if st.Ground(run.Ink) {
+			if st.HasColouredGround(run.Ink) {
 				run.Text = concealPadding(run.Text)
 			}
 			b.WriteString(run.Text)

@@ -56,6 +56,8 @@ type Styles struct {
 	looks [numInks]Look
 	// hasGround is set for the styles that a terminal shows with a background, or in reverse video.
 	hasGround [numInks]bool
+	// usesReverseVideo means that bands are in reverse video, for lack of colour.
+	usesReverseVideo bool
 }
 
 // New returns the named theme for a colour profile. An unknown name selects dark.
@@ -73,6 +75,7 @@ func NewWithAttributes(name string, profile Profile, isLight bool) *Styles {
 	if profile != NoColour && st.Name != "plain" {
 		return st
 	}
+	st.usesReverseVideo = true
 	// The plain theme has no attributes of its own, and those of dark and light are equal.
 	t := dark()
 	if st.Large {
@@ -131,3 +134,6 @@ const Close = ansi.ResetStyle
 // Ground reports whether style i has a background, which makes its spaces visible. No style has one
 // where Open is empty.
 func (st *Styles) Ground(i Ink) bool { return st.hasGround[i] }
+
+// HasColouredGround is like Ground, but is false for reverse video.
+func (st *Styles) HasColouredGround(i Ink) bool { return st.hasGround[i] && !st.usesReverseVideo }
