@@ -4,8 +4,8 @@ package tui
 
 import (
 	"fmt"
+	"os"
 	"runtime"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -61,7 +61,7 @@ func largeCluster(t testing.TB) *harness {
 func BenchmarkView(b *testing.B) { benchmarkFrames(b, largeCluster(b)) }
 
 func benchmarkFrames(b *testing.B, s *harness) {
-	defer debug.SetGCPercent(debug.SetGCPercent(200))
+	defer tuneGC(os.LookupEnv)()
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	var wall, cpu []time.Duration
@@ -149,7 +149,7 @@ func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 
 // BenchmarkAfterHeavyStatements measures a commit that plays after statements with many events: all its
 // frames, and the longest, which must take under 50 ms. It then measures the slowest of five steps back.
 func BenchmarkAfterHeavyStatements(b *testing.B) {
-	defer debug.SetGCPercent(debug.SetGCPercent(200))
+	defer tuneGC(os.LookupEnv)()
 	for _, run := range heavyRuns(b, 1) {
 		b.Run(run.name, func(b *testing.B) {
 			var commit, longestFrame, slowestBack time.Duration
@@ -204,7 +204,7 @@ func lectureLines(n int) (lines []string) {
 }
 
 // BenchmarkLongSession measures the live heap after typed lines that have played to their end. With the
-// program's GC target, the process takes up to three times as much.
+// program's GC target, the process takes about twice as much.
 func BenchmarkLongSession(b *testing.B) {
 	table := []string{
 		"CREATE TABLE t (id INT PRIMARY KEY, v INT);", "INSERT INTO t SELECT generate_series(1, 4000), 0;",
@@ -229,7 +229,7 @@ func BenchmarkLongSession(b *testing.B) {
 
 // BenchmarkRunToEnd measures the key g on a script of 10,000 statements.
 func BenchmarkRunToEnd(b *testing.B) {
-	defer debug.SetGCPercent(debug.SetGCPercent(200))
+	defer tuneGC(os.LookupEnv)()
 	var script strings.Builder
 	for i := range 10_000 {
 		fmt.Fprintf(&script, "PUT %c%d %d\n", 'a'+i%26, i%500, i)

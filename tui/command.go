@@ -232,6 +232,7 @@ func runUntilExit(o *repl.Options, w *World) int {
 	signals.NotifyFatal(received)
 	defer signals.Stop(received)
 	caughtSignal := quitOnSignal(w, received)
+	defer tuneGC(o.LookupEnv)()
 	failed, err := Run(w)
 	w.launch.stopPolling()
 	if caught, isPanic := err.(*crashreport.Panic); isPanic {
@@ -339,6 +340,7 @@ func Dashboard(s *repl.Screen) error {
 		w.lessonToReplay, _ = openLesson(s.Lessons, s.Lesson)
 	}
 	defer s.Sessions.Tooling().PassErrors()()
+	defer tuneGC(s.LookupEnv)()
 	_, err := Run(w)
 	return err
 }
