@@ -10,8 +10,6 @@ import (
 	"strings"
 	"testing"
 	"unicode"
-
-	"conclave/util/text/phrase"
 )
 
 // printingPaths are the files and folders whose texts reach the dashboard or a picture. The others read
@@ -71,19 +69,12 @@ func TestEachSymbolInTheSourceHasACharacter(t *testing.T) {
 	if found['▸'] == "" || found['§'] == "" {
 		t.Fatal("the search has missed the diagrams or the lessons")
 	}
+	// The dashboard adds the ideographic space after the replacement.
+	delete(found, '\u3000')
 	for r, path := range found {
 		isSymbol := r > unicode.MaxASCII && unicode.IsGraphic(r) && !unicode.IsLetter(r)
 		if isSymbol && Replace(ExpandComparisons(string(r))) == string(r) {
 			t.Errorf("%s prints %c, which the table lacks", path, r)
-		}
-	}
-}
-
-// Package phrase must not ask package ansi for the width of a symbol, because RUNEWIDTH_EASTASIAN doubles that.
-func TestEachSymbolTakesOneCell(t *testing.T) {
-	for r := range characters {
-		if r != unicode.ReplacementChar && !phrase.IsSimple(string(r)) {
-			t.Errorf("phrase.isSimple lacks %c", r)
 		}
 	}
 }

@@ -92,33 +92,6 @@ func portableGlyph(cluster string, w int) Glyph {
 	return Glyph{cluster, w}
 }
 
-// HasUncertainWidth reports whether terminals may disagree about the cells that g takes. A single
-// letter is certain, and a Hindi syllable or a joined emoji is not.
-func HasUncertainWidth(g Glyph) bool {
-	first, size := utf8.DecodeRuneInString(g.Text)
-	if size < len(g.Text) {
-		return true
-	}
-	if isSimple(first) {
-		return false
-	}
-	// A mark or a Hangul jamo by itself takes no cell on some terminals.
-	const firstJamo, lastJamo = 0x1100, 0x11ff
-	isPart := unicode.IsMark(first) || (firstJamo <= first && first <= lastJamo)
-	return isPart || runeWidths.RuneWidth(first) != ansi.StringWidth(g.Text)
-}
-
-// IsSimple reports whether each rune of s is known to be a glyph of one cell, or is ASCII. It is a
-// quick test that spares most texts a pass of First.
-func IsSimple(s string) bool {
-	for _, r := range s {
-		if r >= utf8.RuneSelf && !isSimple(r) {
-			return false
-		}
-	}
-	return true
-}
-
 func sumRuneWidths(s string) (w int) {
 	for _, r := range s {
 		w += runeWidths.RuneWidth(r)
