@@ -291,6 +291,31 @@ test("a worksheet keeps its columns, its items and the case of its keys", async 
   await says("Points: 1 of 1");
 });
 
+test("a link's files keep the rules of its format, also after a reload and in a copied link", async () => {
+  // Up to format 6, the service skips the change.
+  const rubric = packed("CREATE TABLE t (id TEXT PRIMARY KEY, n INT) LAYOUT COLUMNS;\nINSERT INTO t VALUES ('a', 4001);\n" +
+    "WHEN s PREFIX o/ DO INCR t/a/n {value}\na: BEGIN; CREATE INDEX i ON t (n);\nb: PUT o/1 30\na: ROLLBACK\nADVANCE 10s\n" +
+    "# submission\n# task (1 point): skipped\nGET t/a/n => 4002\n");
+  for (const { field, sum, points } of [{ field: "", sum: "4002", points: 1 }, { field: "&format=7", sum: "4032", points: 0 }]) {
+    const { page, says, shows, enter, notifies } = await visit(`#run=exercise+a.kv+--start${field}&file=a.kv:${rubric}`);
+    await shows("kv>");
+    await enter("INCR t/a/n 1", sum);
+    await says(`Points: ${points} of 1`);
+    await page.reload();
+    await notifies("restored");
+    await shows(sum);
+    await page.click("#copy");
+    await notifies("link to this session");
+    const copied = await page.inputValue("#link");
+    assert.equal(copied.includes("&format=7&"), field !== "");
+    const other = await visit(new URL(copied).hash);
+    await other.shows(sum);
+    await other.says(`Points: ${points} of 1`);
+  }
+  const { notifies } = await visit(`#run=dash+a.kv&format=99&file=a.kv:${packed("GET a")}`);
+  await notifies("needs a newer version of this site");
+});
+
 test("the text of a linked lesson or rubric stays text", async () => {
   const tag = "<img src=x>";
   const lesson = `# Lesson 1: ${tag}\nSAY ${tag}\nASK CHOICES "${tag}" | b ANSWER b\nASK "How many?" ANSWER 7\n`;
