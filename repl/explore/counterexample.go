@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -76,7 +77,7 @@ func (s *search) finalChecks(run *runner) []string {
 	switch failed := run.unexpected; {
 	case failed != nil && failed.message == s.violation:
 		if slices.ContainsFunc(s.program.setup, failed.refersTo) {
-			return nil // see setupLines
+			return nil // see recordSetup
 		}
 		return []string{failed.line()}
 	case run.invariantError != "", len(run.cluster.Tooling().Search(engine.CheckOwn).Anomalies) > 0:
@@ -91,9 +92,9 @@ func (s *search) finalChecks(run *runner) []string {
 	return []string{"CHECK"}
 }
 
-// setupLines returns the setup, with a seed that loses the same unsynced log records as the path
+// recordSetup adds the setup to rec, with a seed that loses the same unsynced log records as the path
 // did.
-func (p *Program) setupLines(run *runner) (lines []string) {
+func (p *Program) recordSetup(rec *recorder, run *runner) {
 	cfg, setup := p.clusterConfig()
 	cluster := lang.Cluster{Sites: cfg.Sites}
 	if cfg.Sites == nil && (cfg.Splits != nil || cfg.Nodes != 0) {
@@ -108,7 +109,7 @@ func (p *Program) setupLines(run *runner) (lines []string) {
 	choosesTails := !run.schedule.isSequential
 	switch {
 	case choosesTails && err != nil:
-		lines = append(lines, "# "+err.Error())
+		rec.add("# " + err.Error())
 	case choosesTails && run.cluster.Explorer().HadUnsyncedTail():
 		// Each CLUSTER has its own seed, so the last one must get it.
 		var isSeeded bool
@@ -120,19 +121,20 @@ func (p *Program) setupLines(run *runner) (lines []string) {
 		cluster.HasSeed, cluster.Seed = true, lang.N(int64(cfg.Seed))
 	}
 	if text := lang.Canonical(cluster); text != "CLUSTER" {
-		lines = append(lines, text)
+		rec.add(text)
 	}
 	for _, st := range slices.Concat(setup, p.syncStatements(run.runOptions)) {
 		text := st.Canonical()
 		if _, use := st.Node.(lang.Use); !use && st.Session != mainSession && st.Session != "" {
 			text = prefixed(st.Session, st)
 		}
-		lines = append(lines, text)
+		rec.useFormat(cmp.Or(st.Format, rec.format))
+		rec.add(text)
 		if failed := run.unexpected; failed != nil && failed.refersTo(st) {
-			lines = append(lines, failed.line())
+			rec.add(failed.line())
 		}
 	}
-	return lines
+	rec.useFormat(p.format)
 }
 
 // withSeed returns a setup whose last CLUSTER statement has the seed. It reports false if there is none.

@@ -160,7 +160,7 @@ func (w *scriptWriter) clearCrashPoints(rec *recorder) {
 
 // addSetup starts the script of a run. It returns where rec collects the results of the later statements.
 func (w *scriptWriter) addSetup(rec *recorder, run *runner) *scriptResults {
-	rec.add(w.program.setupLines(run)...)
+	w.program.recordSetup(rec, run)
 	if !w.isAuto {
 		rec.add("AUTO OFF")
 	}

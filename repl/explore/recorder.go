@@ -1,12 +1,14 @@
 package explore
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/result"
 	"conclave/repl/session"
 )
@@ -25,6 +27,8 @@ type recorder struct {
 	onResult  func(*session.Result)
 	exercises session.Exercises
 	err       error
+	// format is that of the next lines.
+	format saveformat.Number
 }
 
 // wait is a statement that began to wait during a line of the script.
@@ -37,7 +41,7 @@ func newRecorder(exercises session.Exercises) (*recorder, error) {
 	s, err := session.New(session.Config{
 		Policy: session.KeepGoing, ReadFile: noFile, Tooling: session.ToolingConfig{Exercises: exercises},
 	})
-	return &recorder{sessions: s, last: map[string]*session.Result{}, exercises: exercises}, err
+	return &recorder{sessions: s, last: map[string]*session.Result{}, exercises: exercises, format: saveformat.Latest}, err
 }
 
 // add runs and writes lines, and an EXPECT for each error that they cause.
@@ -59,6 +63,15 @@ func (rec *recorder) add(lines ...string) {
 				rec.add(r.Session + ": " + r.Expectation("EXPECT"))
 			}
 		}
+	}
+}
+
+// useFormat makes the next lines follow the rules of a format of saved runs.
+func (rec *recorder) useFormat(format saveformat.Number) {
+	format = cmp.Or(format, saveformat.Latest)
+	if format != rec.format {
+		rec.format = format
+		rec.lines = append(rec.lines, lang.RulesComment(format))
 	}
 }
 
@@ -85,6 +98,7 @@ func (rec *recorder) execute(line string) (results []session.Result) {
 		rec.err = errs[0]
 	}
 	for _, st := range stmts {
+		st.Format = rec.format
 		results = append(results, rec.sessions.Execute(st, session.Place{File: "example"})...)
 	}
 	return results
