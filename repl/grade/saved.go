@@ -154,7 +154,7 @@ func countRepeated(stmts, setup []lang.Statement, isOptional func(lang.Statement
 		}
 		st, want := stmts[n], setup[0]
 		switch {
-		case st.Session == want.Session && lang.CanonicalFor(st.Node, "") == lang.CanonicalFor(want.Node, ""):
+		case st.Session == want.Session && comparableText(st.Node) == comparableText(want.Node):
 			line = want.Pos.Line
 			setup = setup[1:]
 			n++
@@ -178,6 +178,16 @@ func countRepeated(stmts, setup []lang.Statement, isOptional func(lang.Statement
 		}
 	}
 	return n
+}
+
+// comparableText returns the canonical text of st without the options that depend on the version of SAVE, if the
+// set-up is an old saved run.
+func comparableText(st lang.Stmt) string {
+	if file, isImport := st.(lang.Import); isImport {
+		file.IsCanonical = false
+		st = file
+	}
+	return strings.Replace(lang.CanonicalFor(st, ""), " LAYOUT COLUMNS FORMAT4", " LAYOUT COLUMNS", 1)
 }
 
 func isCluster(st lang.Statement) bool {

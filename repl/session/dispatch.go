@@ -16,9 +16,6 @@ func (s *Sessions) dispatch(call *callState, st lang.Stmt) *Error {
 		}
 		return s.runData(call, op)
 	}
-	if file, isImport := st.(lang.Import); isImport {
-		st = withRawFileRules(file, s.format)
-	}
 	return handlers[lang.RowOf(st)](s, call, st)
 }
 

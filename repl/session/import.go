@@ -24,7 +24,8 @@ import (
 
 // handleImport writes the rows of a file, in the open transaction or in a new one.
 func handleImport(s *Sessions, call *callState, st lang.Import) (err *Error) {
-	switch got := s.readImport(call, st); {
+	got := s.readImport(call, withRawFileRules(st, s.format))
+	switch {
 	case got.Err != nil:
 		err = got.Err
 	case st.Table != "":

@@ -4,8 +4,8 @@
 // formats have the canonical rows themselves, and need no rules here. Do not correct these rules: a saved run must
 // import the same rows in every version.
 //
-// lang.Migrate marks such an IMPORT with LEGACY up to format 2, with FORMAT3 up to format 3, and with FORMAT5. It
-// also marks an IMPORT whose header was refused, so the rules need only tell how an accepted file was read.
+// The options LEGACY, FORMAT3 and FORMAT5 select the rules. The session sets them from the statement's format.
+// lang.Migrate marks an IMPORT whose header was refused, so the rules need only tell how an accepted file was read.
 package oldimport
 
 import (
