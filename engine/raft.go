@@ -1,8 +1,10 @@
 package engine
 
 import (
+	"conclave/engine/internal/base"
 	"conclave/engine/internal/fault"
 	"conclave/engine/internal/inspect"
+	"conclave/engine/tooling"
 	"conclave/engine/view"
 )
 
@@ -24,15 +26,21 @@ func (c *Cluster) NextEventAt() int64 {
 }
 
 // StageLogs implements LOGS: it gives each replica of a new cluster with one range, in node order,
-// a log of no-op entries with the given terms.
-func (t Tooling) StageLogs(logs [][]uint64) error {
+// a log. The keys and values must be valid.
+func (t Tooling) StageLogs(logs [][]tooling.StagedEntry) error {
 	c := t.cluster
 	defer lock(c).Unlock()
 	if stateOf(c).dir != nil {
 		return view.Errorf(view.ErrUnsupported,
 			"LOGS would replace the logs of the data folder. It works without --data.")
 	}
-	return fault.StageLogs(schedOf(c), logs, clientsOf(c).LastTxnID() != 0)
+	return fault.StageLogs(schedOf(c), clientsOf(c), logs)
+}
+
+// IsStagedWrite reports whether a transaction is a write of LOGS, which no client has run.
+func (t Tooling) IsStagedWrite(txn uint64) bool {
+	defer lock(t.cluster).Unlock()
+	return clientsOf(t.cluster).IsStagedWrite(base.TxnID(txn))
 }
 
 // IsClockHeld reports whether LOGS has staged an exercise that no statement has begun to answer.

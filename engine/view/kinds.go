@@ -150,6 +150,14 @@ const (
 	ReasonAlreadyVoted   = "it has voted"
 )
 
+// Reasons why a Raft leader steps down (Trace.Reason).
+const (
+	ReasonNewerTerm   = "newer term"
+	ReasonOtherLeader = "another leader of its term"
+	ReasonNoQuorum    = "no quorum"
+	ReasonRemoved     = "removed from the group"
+)
+
 // Further reasons why a statement or a transaction fails (Trace.Reason).
 const (
 	ReasonNodeDown            = "refused"

@@ -80,8 +80,11 @@ type Payload struct {
 	// of Percolator's primary lock when another lock is rolled forward or back.
 	Group string
 	// Node is the node that did not reply before a timeout, for which a TERM record votes, or to
-	// which a MEMBERS record is moving a replica.
+	// which a MEMBERS record is moving a replica. In the trace event of a vote that is refused with
+	// ReasonAlreadyVoted, it is the candidate that has the vote.
 	Node string
+	// Raft is set in the trace event of a step-down, and of a repair of a follower's log.
+	Raft RaftFacts
 
 	Sides List[List[string]] // of a partition: the nodes on each side
 	Link  Link               // of DROP, DUP and DELAY, with only that fault set

@@ -23,6 +23,13 @@ type Raft struct {
 
 	LeaderLease time.Duration // the setting; 0 if there are no leases
 
+	// IsStaged means that LOGS has given the replicas their logs.
+	IsStaged bool
+	// IsPaper means that the group has neither PreVote nor CheckQuorum (SET raft paper).
+	IsPaper bool
+	// MinLatency is the shortest time that a message takes on a link without DELAY.
+	MinLatency time.Duration
+
 	// FirstTerm is the term in which the group was created. Its leader was appointed, not elected.
 	FirstTerm uint64
 	// ElectedTerm is the highest term that a candidate has won, or 0. A leader of an earlier term is
@@ -32,15 +39,21 @@ type Raft struct {
 	Violations []RaftViolation
 }
 
+// LeaderTerm returns the term of Leader, or 0 if there is none. It is below Term while a replica
+// that the leader does not hear from has campaigned in a later term.
+func (g *Raft) LeaderTerm() uint64 {
+	for _, r := range g.Replicas {
+		if r.Node == g.Leader {
+			return r.Term
+		}
+	}
+	return 0
+}
+
 // Leaders returns the nodes that lead in the term of Leader. There are several only if Election
 // Safety is violated.
 func (g *Raft) Leaders() (nodes []string) {
-	term := uint64(0)
-	for _, r := range g.Replicas {
-		if r.Node == g.Leader {
-			term = r.Term
-		}
-	}
+	term := g.LeaderTerm()
 	for _, r := range g.Replicas {
 		if r.Role == RoleLeader && r.Term == term {
 			nodes = append(nodes, r.Node)
@@ -108,7 +121,12 @@ type RaftReplica struct {
 	Votes    int    // the votes of a candidate or pre-candidate, including its own
 	VotedFor string // in Term; "" for none
 	Match    uint64 // the match index that the leader holds for this follower
+	// Next is the leader's next index for this follower. As in etcd, it advances when entries are
+	// sent, and goes back when the follower rejects them.
+	Next uint64
 
+	// MaxTimeout is the longest that its election timer can run, at the rate of its clock.
+	MaxTimeout time.Duration
 	// Deadline is the virtual time at which the election timer expires, or 0 if it is not running.
 	// It does not run while HasLeader is set, because heartbeats would keep resetting it.
 	Deadline  int64
@@ -133,4 +151,22 @@ type RaftEntry struct {
 	Term   uint64
 	Txn    uint64
 	Action string // what it does once it is committed: "no-op", "ann=new", "prepare bob=3"
+}
+
+// EntryID identifies an entry of a Raft log.
+type EntryID struct{ Index, Term uint64 }
+
+// RaftFacts is what a replica knew when it stepped down, or when it began a repair. A repair is a
+// message from which a follower takes entries that it has missed, or that replace its own. The
+// trace event of the first record that the follower then appends has the facts.
+type RaftFacts struct {
+	// Peer is the replica whose message has caused the event, if any, and PeerTerm is its term.
+	Peer     string
+	PeerTerm uint64
+	// RepairedUpTo is the index of the last entry that a repair brings, and 0 in any other event.
+	RepairedUpTo uint64
+	// Discarded has the entries of the follower that conflict with the leader's log.
+	Discarded List[EntryID]
+	// HasDiverged means that the follower had applied an entry that the leader lacks.
+	HasDiverged bool
 }

@@ -100,7 +100,8 @@ func (t *Trace) Value() string { return t.RawFacts.Value }
 func (t *Trace) Status() string { return t.RawFacts.Status }
 
 // Reason returns why a request was rejected, or a statement or transaction failed: a Reason
-// constant. A campaign has ReasonTimeout if the election timer has started it.
+// constant. A campaign has ReasonTimeout if the election timer has started it, and a step-down has
+// its cause.
 func (t *Trace) Reason() string { return t.RawFacts.Why }
 
 // NoVoteReason returns the reason that the statement VOTE has given a no vote, such as "sold out",
@@ -128,7 +129,8 @@ func (t *Trace) Term() uint64 {
 }
 
 // EntryIndex returns the index of the Raft entry that is appended, of the first entry that
-// AppendEntries carries, or of the last entry that its reply acknowledges.
+// AppendEntries carries, or of the last entry that its reply acknowledges. TraceLeaderReady has the
+// leader's commit index.
 func (t *Trace) EntryIndex() uint64 { return t.RawFacts.Index }
 
 // Duration returns the length of a commit wait or of an injected delay, the time to live of a

@@ -28,7 +28,7 @@ func (t *Table) Sentences() string {
 	}
 	lines := []string{
 		fmt.Sprintf("%s: term %d, %s, commit index %d, quorum %d of %d.",
-			t.Range, t.Term, leader, t.Commit, t.Quorum, t.Voters),
+			t.Range, t.shownTerm(), leader, t.Commit, t.Quorum, t.Voters),
 	}
 	for i := range t.Replicas {
 		r := &t.Replicas[i]
@@ -83,6 +83,8 @@ func (t *Table) describeStanding(r *view.RaftReplica) (sentences []string) {
 	case r.Votes > 0:
 		sentences = append(sentences, "It has "+phrase.Count(r.Votes, "vote")+".")
 	case r.Role == view.RoleDown || r.Role == view.RoleLeader:
+	case r.Next != 0:
+		sentences = append(sentences, fmt.Sprintf("Next index %d, match index %d.", r.Next, r.Match))
 	case t.Leader != "":
 		sentences = append(sentences, fmt.Sprintf("Match index %d.", r.Match))
 	case t.hasVotedForCandidate(r):

@@ -1,12 +1,12 @@
 // Package rafttable draws the replicas of one range side by side, for the RAFT statement and for
 // the dashboard:
 //
-//	r1   term 3   leader n1   commit index 2                  quorum: 3 of 5
-//	                   index  1   2   3   4   match  election timer
+//	r1   term 3   leader n1   commit index 2                      quorum: 3 of 5
+//	                   index  1   2   3   4  next match  election timer
 //	n1  leader        term 3 [1] [1] (1) (3)
-//	n2  follower      term 1 [1] [1] (1)          0  ━━━━──── 160ms cut off
-//	n3  follower      term 3 [1] [1] (1) (3)      4  ━━━━━━━━ heartbeats
-//	n4  follower      term 2 [1] [1]              0  ━━━━━─── 190ms cut off
+//	n2  follower      term 1 [1] [1] (1)        5     0  ━━━━──── 160ms cut off
+//	n3  follower      term 3 [1] [1] (1) (3)    5     4  ━━━━━━━━ heartbeats
+//	n4  follower      term 2 [1] [1]            5     0  ━━━━━─── 190ms cut off
 //	n5  down          term 2 [1] [1] (2)
 //	[t] committed   (t) not committed   t: the entry's term
 //	#3/1: T2 ann=new   #3/2: no-op   #4: no-op
@@ -17,6 +17,7 @@
 package rafttable
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -95,6 +96,7 @@ const (
 	minNodeWidth = 4
 	roleWidth    = len(view.RolePreCandidate) + 1
 	matchWidth   = len("2 votes")
+	nextHeading  = "next match"
 	barWidth     = 8
 	timerWidth   = barWidth + len(" 300ms cut off")
 	minLogWidth  = 16
@@ -109,25 +111,60 @@ type grid struct {
 	first, last uint64 // indexes
 	bar         int    // the width of a timer's bar; 0 on a narrow screen
 	timer       string // the heading of the timers, or "" if they are left out
+	hasNext     bool   // the column of match indexes also has the next indexes
+}
+
+// progressWidth returns the width of the column between the log and the timers.
+func (g grid) progressWidth() int {
+	if g.hasNext {
+		return len(nextHeading)
+	}
+	return matchWidth
 }
 
 func (t *Table) gridFor(width int) grid {
 	g := t.gridOfLastEntries(width)
-	if g.first == 1 || !t.isExercise() {
-		return g
+	usual := t.withNextIfRoom(g, width)
+	isComplete := usual.first == 1 && usual.hasNext == t.hasNextIndexes()
+	if isComplete || !t.isExercise() {
+		return usual
 	}
+	// An exercise needs its whole logs most, then the timers, and then the next indexes.
+	var choices []grid
 	for _, whole := range t.gridsOfWholeLogs(g) {
+		if whole.hasNext = t.hasNextIndexes(); whole.hasNext && whole.timer != "" {
+			choices = append(choices, whole)
+		}
+	}
+	for _, whole := range append(choices, t.gridsOfWholeLogs(g)...) {
 		if t.fits(whole, width) {
 			return whole
 		}
+	}
+	return usual
+}
+
+// hasNextIndexes reports whether a leader has next indexes, and they fit under their heading.
+func (t *Table) hasNextIndexes() bool {
+	const maxNext = 9999
+	return t.Leader != "" && !slices.ContainsFunc(t.Replicas, func(r view.RaftReplica) bool { return r.Next > maxNext })
+}
+
+// withNextIfRoom adds the next indexes to g, if the spare width of the line and of a short log has room for them.
+func (t *Table) withNextIfRoom(g grid, width int) grid {
+	timers := timerWidth - barWidth + g.bar
+	right := min(g.right, width-timers-len("  ")-len(nextHeading))
+	if endOfLog := g.left + int(g.last-g.first+1)*g.cell; t.hasNextIndexes() && right >= endOfLog {
+		g.hasNext = true
+		g.right = max(min(right, g.right-len(nextHeading)+matchWidth), endOfLog)
 	}
 	return g
 }
 
 // isExercise reports whether the logs are like those of LOGS: they are complete, and hold no
-// transaction. Their beginnings then matter as much as their ends.
+// transaction, unless LOGS has staged them. Their beginnings then matter as much as their ends.
 func (t *Table) isExercise() bool {
-	hasTxn := func(e view.RaftEntry) bool { return e.Txn != 0 }
+	hasTxn := func(e view.RaftEntry) bool { return e.Txn != 0 && !t.IsStaged }
 	return !slices.ContainsFunc(t.Replicas, func(r view.RaftReplica) bool {
 		return r.FirstIndex > 1 || slices.ContainsFunc(r.Log, hasTxn)
 	})
@@ -189,8 +226,11 @@ func (t *Table) gridOfLastEntries(width int) grid {
 	return g
 }
 
+// shownTerm returns the leader's term, or the highest one if there is no leader.
+func (t *Table) shownTerm() uint64 { return cmp.Or(t.LeaderTerm(), t.Term) }
+
 func (t *Table) title(width int) (l Line) {
-	l.add(cells.Plain, fmt.Sprintf("%s   term %d   ", t.Range, t.Term))
+	l.add(cells.Plain, fmt.Sprintf("%s   term %d   ", t.Range, t.shownTerm()))
 	leaders := t.Leaders()
 	switch {
 	case t.Leader == "":
@@ -215,8 +255,10 @@ func (t *Table) heading(g grid) (l Line) {
 	column := "match"
 	if t.Leader == "" {
 		column = "votes"
+	} else if g.hasNext {
+		column = nextHeading
 	}
-	l.add(cells.Dim, fmt.Sprintf("%-*s%*s  %s", g.right, text, matchWidth, column, g.timer))
+	l.add(cells.Dim, fmt.Sprintf("%-*s%*s  %s", g.right, text, g.progressWidth(), column, g.timer))
 	return l
 }
 
@@ -249,7 +291,7 @@ func (t *Table) row(g grid, r *view.RaftReplica) Line {
 	l.padTo(g.left)
 	addLog(&l, g, r)
 	l.padTo(g.right)
-	l.add(cells.Plain, fmt.Sprintf("%*s  ", matchWidth, t.votesOrMatch(r)))
+	l.add(cells.Plain, fmt.Sprintf("%*s  ", g.progressWidth(), t.votesOrProgress(g, r)))
 	if g.timer != "" {
 		t.addTimer(&l, g, r)
 	}
@@ -297,13 +339,15 @@ func snapshotLabel(term uint64, width int) string {
 	return fmt.Sprintf("%*s", width, "S")
 }
 
-// votesOrMatch returns a candidate's votes, a voter's choice during an election, or a follower's
-// match index.
-func (t *Table) votesOrMatch(r *view.RaftReplica) string {
+// votesOrProgress returns a candidate's votes, a voter's choice during an election, or a follower's
+// next and match index.
+func (t *Table) votesOrProgress(g grid, r *view.RaftReplica) string {
 	switch {
 	case r.Votes > 0:
 		return phrase.Count(r.Votes, "vote")
 	case r.Role == view.RoleDown || r.Role == view.RoleLeader:
+	case g.hasNext && r.Next != 0:
+		return fmt.Sprintf("%d %*d", r.Next, len("match"), r.Match)
 	case t.Leader != "":
 		return strconv.FormatUint(r.Match, 10)
 	case t.hasVotedForCandidate(r):
@@ -380,7 +424,8 @@ func (t *Table) legend(width int) (l Line) {
 	l.add(cells.Dim, " committed   ")
 	l.add(cells.Plain, "(t)")
 	l.add(cells.Dim, " not committed   ")
-	if lost := t.overwritten(); lost != "" {
+	if entry, nodes := t.overwritten(); nodes != nil {
+		lost := fmt.Sprintf("✗ #%d of term %d overwritten on %s", entry.Index, entry.Term, strings.Join(nodes, " "))
 		l.add(cells.Bad, phrase.Cut(lost, width-phrase.Width(l.String())))
 	} else {
 		l.add(cells.Dim, "t: the entry's term")
@@ -389,8 +434,11 @@ func (t *Table) legend(width int) (l Line) {
 }
 
 // contents says what the last visible entries hold. Entries that share an index are named
-// index/term.
+// index/term. The line is empty if all entries are no-ops.
 func (t *Table) contents(g grid, width int) (l Line) {
+	if !t.hasContents() {
+		return l
+	}
 	text := ""
 	for i := g.last; i >= g.first; i-- {
 		entries := t.entriesAt(i)
@@ -412,6 +460,14 @@ func (t *Table) contents(g grid, width int) (l Line) {
 	return l
 }
 
+// hasContents reports whether a log has an entry that is known to be more than a no-op.
+func (t *Table) hasContents() bool {
+	const noOp = "no-op"
+	return slices.ContainsFunc(t.Replicas, func(r view.RaftReplica) bool {
+		return slices.ContainsFunc(r.Log, func(e view.RaftEntry) bool { return e.Action != "" && e.Action != noOp })
+	})
+}
+
 // entriesAt returns the distinct entries at an index whose contents are known, by term.
 func (t *Table) entriesAt(index uint64) (list []view.RaftEntry) {
 	for i := range t.Replicas {
@@ -429,57 +485,4 @@ func entryAt(r *view.RaftReplica, index uint64) (e view.RaftEntry, ok bool) {
 		return e, false
 	}
 	return r.Log[index-r.FirstIndex], true
-}
-
-// previous returns the replica on a node in Before, or nil.
-func (t *Table) previous(node string) *view.RaftReplica {
-	for i := 0; t.Before != nil && i < len(t.Before.Replicas); i++ {
-		if r := &t.Before.Replicas[i]; r.Node == node {
-			return r
-		}
-	}
-	return nil
-}
-
-func (t *Table) hasChanged(r *view.RaftReplica) bool {
-	old := t.previous(r.Node)
-	if old == nil {
-		return t.Before != nil
-	}
-	electionChanged := old.Role != r.Role || old.Term != r.Term || old.Votes != r.Votes
-	logChanged := old.Commit != r.Commit || old.LastIndex() != r.LastIndex()
-	return electionChanged || logChanged || conflictIndex(old, r) != 0
-}
-
-// conflictIndex returns the first index at which two logs have different terms, or 0.
-func conflictIndex(a, b *view.RaftReplica) uint64 {
-	for i := a.FirstIndex; i <= a.LastIndex(); i++ {
-		if e, ok := entryAt(b, i); ok && e.Term != a.Log[i-a.FirstIndex].Term {
-			return i
-		}
-	}
-	return 0
-}
-
-// overwritten describes the first entry that was replaced since Before, or returns "".
-func (t *Table) overwritten() string {
-	var nodes []string
-	entry := ""
-	for i := range t.Replicas {
-		r := &t.Replicas[i]
-		old := t.previous(r.Node)
-		if old == nil {
-			continue
-		}
-		if at := conflictIndex(old, r); at != 0 {
-			name := fmt.Sprintf("#%d of term %d", at, old.Log[at-old.FirstIndex].Term)
-			if entry == "" || entry == name {
-				entry, nodes = name, append(nodes, r.Node)
-			}
-		}
-	}
-	if entry == "" {
-		return ""
-	}
-	return "✗ " + entry + " overwritten on " + strings.Join(nodes, " ")
 }

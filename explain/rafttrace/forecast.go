@@ -3,24 +3,40 @@ package rafttrace
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"conclave/engine"
+	"conclave/engine/safety"
 	"conclave/engine/view"
 )
-
-// Entry identifies a log entry.
-type Entry struct{ Index, Term uint64 }
 
 // Candidate is a voter, with the answers that it would get if it were the first to campaign.
 type Candidate struct {
 	Node   string
 	IsDown bool
-	Last   Entry // of its log; zero if it has none
+	Last   view.EntryID // of its log; zero if it has none
 	CanWin bool
 
-	// Each voter is in one of these lists, unless the candidate is down. Votes includes the candidate.
-	Votes, NewerLogs, Down, CutOff []string
+	// Each voter is in one of these lists, unless the candidate is down. Votes includes the candidate. The answers of
+	// the voters in Slow would arrive after its election timer has expired.
+	Votes, NewerLogs, Down, CutOff, Slow []string
+	// SlowRoundTrip is the shortest round trip to a voter in Slow, and MaxTimeout the longest that the timer runs.
+	SlowRoundTrip, MaxTimeout time.Duration
+
+	// Spent is set if the candidate's next term would be too low to win.
+	Spent *SpentTerm
 }
+
+// SpentTerm is the highest term in which a candidate cannot win, because Voters have reached it already.
+type SpentTerm struct {
+	Term   uint64
+	Voters []string
+	// HaveVoted means that all Voters have voted in Term.
+	HaveVoted bool
+}
+
+// NumReachable returns how many voters a candidate can exchange messages with, including itself.
+func (c *Candidate) NumReachable() int { return len(c.Votes) + len(c.NewerLogs) + len(c.Slow) }
 
 // Forecast is what the logs and the faults of a group allow in its next election.
 type Forecast struct {
@@ -28,6 +44,8 @@ type Forecast struct {
 	// SureIndex is the index up to which every replica that could win has the same log, even if all nodes return.
 	// It is 0 if a missing rule or a damaged log leaves no such guarantee.
 	SureIndex uint64
+	// SplitVote has the candidates of the latest term, if there are several and none can get a majority in that term.
+	SplitVote []string
 }
 
 // maxEntries is how many entries at the end of each log are compared.
@@ -47,38 +65,132 @@ func Group(c *engine.Cluster, name string) *view.Raft {
 	return nil
 }
 
+// forecaster has what a forecast depends on.
+type forecaster struct {
+	group       *view.Raft
+	voters      []view.RaftReplica
+	sides       [][]string // of a partition
+	links       []view.Link
+	missingRule safety.Rule
+}
+
 // ForecastOf returns the forecast for a group of a cluster.
 func ForecastOf(c *engine.Cluster, g *view.Raft) Forecast {
 	voters := slices.DeleteFunc(slices.Clone(g.Replicas), func(r view.RaftReplica) bool { return r.IsLearner })
-	sides, _ := c.Network()
-	sideOf := func(node string) int {
-		return slices.IndexFunc(sides, func(side []string) bool { return slices.Contains(side, node) })
-	}
-	missingRule := c.Tooling().Without()
+	fc := forecaster{group: g, voters: voters, missingRule: c.Tooling().Without()}
+	fc.sides, fc.links = c.Network()
 	var f Forecast
-	for _, r := range voters {
-		candidate := Candidate{Node: r.Node, IsDown: r.Role == view.RoleDown, Last: lastEntry(&r)}
-		for _, voter := range voters {
-			switch {
-			case candidate.IsDown:
-			case voter.Role == view.RoleDown:
-				candidate.Down = append(candidate.Down, voter.Node)
-			case sideOf(voter.Node) != sideOf(r.Node):
-				candidate.CutOff = append(candidate.CutOff, voter.Node)
-			case isNewer(&voter, &r) && missingRule != engine.ElectionRestriction:
-				candidate.NewerLogs = append(candidate.NewerLogs, voter.Node)
-			default:
-				candidate.Votes = append(candidate.Votes, voter.Node)
-			}
-		}
-		candidate.CanWin = len(candidate.Votes) >= g.Quorum && candidate.Last.Index > 0
-		f.Candidates = append(f.Candidates, candidate)
+	for i := range voters {
+		f.Candidates = append(f.Candidates, fc.candidate(&voters[i]))
 	}
+	f.SplitVote = fc.splitVote(f.Candidates)
 	isDamaged := func(r view.RaftReplica) bool { return r.Role == view.RoleDown && hasDamagedTail(c, r.Node) }
-	if !missingRule.GuardsRaftLog() && !slices.ContainsFunc(voters, isDamaged) {
+	if !fc.missingRule.GuardsRaftLog() && !slices.ContainsFunc(voters, isDamaged) {
 		f.SureIndex = commonPrefix(electable(voters, g.Quorum))
 	}
 	return f
+}
+
+func (fc *forecaster) candidate(r *view.RaftReplica) Candidate {
+	c := Candidate{Node: r.Node, IsDown: r.Role == view.RoleDown, Last: lastEntry(r), MaxTimeout: r.MaxTimeout}
+	if c.IsDown {
+		return c
+	}
+	for _, voter := range fc.voters {
+		roundTrip := fc.roundTrip(r.Node, voter.Node)
+		switch {
+		case voter.Role == view.RoleDown:
+			c.Down = append(c.Down, voter.Node)
+		case fc.sideOf(voter.Node) != fc.sideOf(r.Node):
+			c.CutOff = append(c.CutOff, voter.Node)
+		case isNewer(&voter, r) && fc.missingRule != engine.ElectionRestriction:
+			c.NewerLogs = append(c.NewerLogs, voter.Node)
+		case voter.Node != r.Node && roundTrip > r.MaxTimeout:
+			c.Slow = append(c.Slow, voter.Node)
+			c.SlowRoundTrip = min(cmp.Or(c.SlowRoundTrip, roundTrip), roundTrip)
+		default:
+			c.Votes = append(c.Votes, voter.Node)
+		}
+	}
+	c.CanWin = len(c.Votes) >= fc.group.Quorum && c.Last.Index > 0
+	// A PreVote tells a candidate the latest term, so that it spends no campaign on that.
+	if c.CanWin && fc.group.IsPaper {
+		c.Spent = fc.spentTerm(&c, r.Term+1)
+	}
+	return c
+}
+
+func (fc *forecaster) sideOf(node string) int {
+	return slices.IndexFunc(fc.sides, func(side []string) bool { return slices.Contains(side, node) })
+}
+
+// roundTrip returns the shortest time in which a message between two nodes is answered.
+func (fc *forecaster) roundTrip(a, b string) time.Duration {
+	total := 2 * fc.group.MinLatency
+	for _, link := range fc.links {
+		if (link.From == a && link.To == b) || (link.From == b && link.To == a) {
+			total += link.Delay
+		}
+	}
+	return total
+}
+
+// spentTerm returns why a candidate may lose a campaign in term although it can win a later one, or nil. Either too many
+// voters have voted in term, or one is in a later term, and its answer would end the campaign.
+func (fc *forecaster) spentTerm(c *Candidate, term uint64) *SpentTerm {
+	spent := &SpentTerm{Term: term, HaveVoted: true}
+	answering := slices.DeleteFunc(slices.Clone(fc.voters), func(r view.RaftReplica) bool {
+		return !slices.Contains(c.Votes, r.Node) && !slices.Contains(c.NewerLogs, r.Node)
+	})
+	for _, voter := range answering {
+		spent.Term = max(spent.Term, voter.Term)
+	}
+	if spent.Term == term && fc.numVotesLeft(c, term) >= fc.group.Quorum {
+		return nil
+	}
+	for _, voter := range answering {
+		if voter.Term == spent.Term && !fc.hasVoteLeft(&voter, c.Node, term) {
+			spent.Voters = append(spent.Voters, voter.Node)
+			spent.HaveVoted = spent.HaveVoted && voter.VotedFor != ""
+		}
+	}
+	return spent
+}
+
+// numVotesLeft returns how many votes a candidate can get in a term.
+func (fc *forecaster) numVotesLeft(c *Candidate, term uint64) (n int) {
+	for _, voter := range fc.voters {
+		if slices.Contains(c.Votes, voter.Node) && fc.hasVoteLeft(&voter, c.Node, term) {
+			n++
+		}
+	}
+	return n
+}
+
+// hasVoteLeft reports whether the term and the vote of a voter allow it to vote for a candidate in a term.
+func (fc *forecaster) hasVoteLeft(voter *view.RaftReplica, candidate string, term uint64) bool {
+	if voter.Term != term {
+		return voter.Term < term
+	}
+	return voter.VotedFor == "" || voter.VotedFor == candidate || fc.missingRule == engine.OneVote
+}
+
+// splitVote returns Forecast.SplitVote.
+func (fc *forecaster) splitVote(candidates []Candidate) (rivals []string) {
+	g := fc.group
+	for i, r := range fc.voters {
+		if r.Term != g.Term || r.VotedFor != r.Node {
+			continue
+		}
+		if fc.numVotesLeft(&candidates[i], g.Term) >= g.Quorum {
+			return nil
+		}
+		rivals = append(rivals, r.Node)
+	}
+	if len(rivals) < 2 || g.ElectedTerm == g.Term {
+		return nil
+	}
+	return rivals
 }
 
 // hasDamagedTail reports whether a node's next restart would drop the last record of its WAL.
@@ -87,11 +199,11 @@ func hasDamagedTail(c *engine.Cluster, node string) bool {
 	return len(records) > 0 && records[len(records)-1].Type == view.RecordDamaged
 }
 
-func lastEntry(r *view.RaftReplica) Entry {
+func lastEntry(r *view.RaftReplica) view.EntryID {
 	if len(r.Log) == 0 {
-		return Entry{}
+		return view.EntryID{}
 	}
-	return Entry{r.LastIndex(), r.Log[len(r.Log)-1].Term}
+	return view.EntryID{Index: r.LastIndex(), Term: r.Log[len(r.Log)-1].Term}
 }
 
 // isNewer reports whether the log of a is more up to date than that of b (Raft §5.4.1).

@@ -7,17 +7,18 @@ import (
 	"testing"
 
 	"conclave/engine"
+	"conclave/engine/tooling"
 	"conclave/explain/rafttrace"
 )
 
 // randomLogs returns logs that satisfy Log Matching: in each term, one log grows, and some others copy a part of it.
-func randomLogs(random *rand.Rand, n int) (logs [][]uint64) {
+func randomLogs(random *rand.Rand, n int) (logs [][]tooling.StagedEntry) {
 	for range n {
-		logs = append(logs, []uint64{1})
+		logs = append(logs, []tooling.StagedEntry{{Term: 1}})
 	}
 	for term := range uint64(5) {
 		leader := random.IntN(n)
-		log := append(slices.Clip(logs[leader]), slices.Repeat([]uint64{term + 2}, 1+random.IntN(3))...)
+		log := append(slices.Clip(logs[leader]), slices.Repeat([]tooling.StagedEntry{{Term: term + 2}}, 1+random.IntN(3))...)
 		logs[leader] = log
 		for range random.IntN(n) {
 			logs[random.IntN(n)] = log[:1+random.IntN(len(log))]
@@ -33,7 +34,7 @@ func TestForecastAgreesWithElections(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		logs := randomLogs(random, numNodes)
 		down, cutOff := fmt.Sprint("n", 1+random.IntN(numNodes)), fmt.Sprint("n", 1+random.IntN(numNodes))
-		var sure []uint64
+		var sure []tooling.StagedEntry
 		for i := range numNodes {
 			c, err := engine.New(engine.Options{Nodes: numNodes, Replicas: numNodes, OneRange: true})
 			if err != nil {

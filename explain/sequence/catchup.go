@@ -1,7 +1,6 @@
 package sequence
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -11,54 +10,31 @@ import (
 	"conclave/engine/view"
 )
 
-// catchUp is a message from which a replica has received entries that it had missed: they were
-// first logged before the latest restart, or end of a partition.
+// catchUp is a message from which a replica has received entries that it had missed, after a
+// restart or the end of a partition.
 type catchUp struct {
 	send, arrival *engine.TraceView
-	first, last   uint64 // the indexes of the entries; 0 for a snapshot
+	first, last   uint64 // the indexes of the entries; first is 0 for a snapshot
 }
 
 // findCatchUps returns the catch-ups of a trace. sends has its sends, by the ID of the message.
 func findCatchUps(trace []engine.TraceView, sends map[uint64]*engine.TraceView) (found []catchUp) {
-	var repairedAt uint64
-	firstLoggedAt := map[RaftEntry]uint64{}
+	hasRepairedFault := false
+	arrivals := map[string]*engine.TraceView{} // the latest on each node
 	for i := range trace {
 		v := &trace[i]
-		if fault := Fault(v); fault != nil && (fault.Kind == Restart || fault.Kind == Heal) {
-			repairedAt = v.Seq
-		}
-		if v.EventKind() == engine.TraceAppend {
-			entry := RaftEntry{v.Range, v.EntryIndex()}
-			firstLoggedAt[entry] = cmp.Or(firstLoggedAt[entry], v.Seq)
-		}
-		c := catchUp{send: sends[v.Message], arrival: v}
-		if v.EventKind() != engine.TraceDeliver || c.send == nil || repairedAt == 0 {
-			continue
-		}
-		switch v.MessageType() {
-		case view.MsgInstallSnapshot:
-			found = append(found, c)
-		case view.MsgAppendEntries:
-			c.first, c.last = entriesLogged(v.Node, trace[i+1:])
-			if c.first != 0 && firstLoggedAt[RaftEntry{v.Range, c.first}] < repairedAt {
-				found = append(found, c)
-			}
+		arrival, last := arrivals[v.Node], v.Payload.Raft.RepairedUpTo
+		switch {
+		case v.Event == view.EventRecover, v.Event == view.EventHeal:
+			hasRepairedFault = true
+		case v.EventKind() == engine.TraceDeliver:
+			arrivals[v.Node] = v
+		case last == 0, !hasRepairedFault, arrival == nil:
+		case sends[arrival.Message] != nil:
+			found = append(found, catchUp{send: sends[arrival.Message], arrival: arrival, first: v.EntryIndex(), last: last})
 		}
 	}
 	return found
-}
-
-// entriesLogged returns the indexes of the entries that a node logs before the next event of any
-// message, or zeros.
-func entriesLogged(node string, trace []engine.TraceView) (first, last uint64) {
-	for i := 0; i < len(trace) && trace[i].Message == 0; i++ {
-		v := &trace[i]
-		if v.EventKind() == engine.TraceAppend && v.Node == node && v.EntryIndex() != 0 {
-			last = v.EntryIndex()
-			first = cmp.Or(first, last)
-		}
-	}
-	return first, last
 }
 
 // event returns the arrow, with a label such as "AppendEntries r1 #2–3: catch-up".

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/engine/safety"
 	"conclave/engine/view"
 	"conclave/explain/rafttrace"
 	"conclave/util/text/phrase"
@@ -16,9 +15,11 @@ func OfElection(election *rafttrace.Election, g *view.Raft, nodes []string) *Cha
 	c := &electionChart{Chart: &Chart{Name: g.Range, Summary: summaryOfElection(election, g), IsDownAtStart: map[string]bool{}}}
 	numLeftOut := 0
 	for _, e := range election.Events {
-		c.Names = e.Source.Names
+		c.Names = e.Head().Source.Names
 		c.addStep(e)
-		numLeftOut += e.NumCampaigns
+		if gap, is := e.(*rafttrace.Gap); is {
+			numLeftOut += gap.NumCampaigns
+		}
 	}
 	isDrawn := nodesOf(c.Events)
 	for _, r := range g.Replicas {
@@ -40,7 +41,7 @@ func OfElection(election *rafttrace.Election, g *view.Raft, nodes []string) *Cha
 
 func summaryOfElection(election *rafttrace.Election, g *view.Raft) string {
 	winners := election.Winners()
-	hasCampaign := election.Has(rafttrace.Campaign)
+	hasCampaign := rafttrace.All[*rafttrace.Campaign](election.Events) != nil
 	switch {
 	case len(winners) > 1:
 		return fmt.Sprintf("election: term %d has several winners", election.Term)
@@ -74,83 +75,85 @@ func (c *electionChart) add(e *Event) {
 }
 
 // arrow adds a message at the time of a step.
-func (c *electionChart) arrow(step *rafttrace.Event, from, to string, effect Effect, labels ...string) *Event {
-	m := newMark(step.Source, Message, effect, labels...)
+func (c *electionChart) arrow(step rafttrace.Event, from, to string, effect Effect, labels ...string) *Event {
+	m := newMark(step.Head().Source, Message, effect, labels...)
 	m.From, m.To = from, to
 	m.Subject = SubjectMessage
 	c.add(m)
 	return &c.Events[len(c.Events)-1]
 }
 
-func (c *electionChart) addStep(e *rafttrace.Event) {
-	note := func(effect Effect, labels ...string) { c.add(newMark(e.Source, Note, effect, labels...)) }
-	switch e.Kind {
-	case rafttrace.Fault:
+func (c *electionChart) addStep(e rafttrace.Event) {
+	note := func(effect Effect, labels ...string) { c.add(newMark(e.Head().Source, Note, effect, labels...)) }
+	switch e := e.(type) {
+	case *rafttrace.Fault:
 		if mark := Fault(e.Source); mark != nil {
 			c.add(mark)
 		}
-	case rafttrace.StepDown:
+	case *rafttrace.StepDown:
 		note(Undecided, "steps down")
-	case rafttrace.Campaign:
-		if e.Peer != "" {
-			c.arrow(e, e.Peer, e.Node, Neutral, "TimeoutNow")
+	case *rafttrace.Campaign:
+		if e.TransferredBy != "" {
+			c.arrow(e, e.TransferredBy, e.Node, Neutral, "TimeoutNow")
 		}
 		if e.IsTimeout() {
 			note(Undecided, "times out")
 		} else {
 			note(Undecided, "campaigns")
 		}
-	case rafttrace.Vote:
+	case *rafttrace.Vote:
 		c.addVote(e)
-	case rafttrace.Win:
+	case *rafttrace.Win:
 		note(Success, fmt.Sprintf("leader of term %d", e.Term), "leader")
-	case rafttrace.Serve:
-		if e.Last == 0 {
-			note(Success, "commits its log", "commits")
-		} else {
-			note(Success, fmt.Sprintf("commits up to #%d", e.Last), "commits")
-		}
-	case rafttrace.Repair:
+	case *rafttrace.Serve:
+		note(Success, fmt.Sprintf("commits up to #%d", e.CommitIndex), "commits")
+	case *rafttrace.Commit:
+		note(Success, fmt.Sprintf("commits #%d", e.Entry.Index), "commits")
+	case *rafttrace.Repair:
 		c.addRepair(e)
-	case rafttrace.Omission:
-		rule, _ := safety.Lookup(e.Source.Status())
-		note(Failure, rule.Describe().Step, "without "+rule.String(), "without")
+	case *rafttrace.Omission:
+		note(Failure, e.Rule.Describe().Step, "without "+e.Rule.String(), "without")
 	}
 }
 
-func (c *electionChart) addVote(e *rafttrace.Event) {
-	if e.IsPreVote {
-		c.arrow(e, e.Peer, e.Node, Neutral, "PreVote")
+func (c *electionChart) addVote(e *rafttrace.Vote) {
+	candidate := e.Campaign.Node
+	if e.Campaign.IsPreVote {
+		c.arrow(e, candidate, e.Node, Neutral, "PreVote")
 	} else {
-		c.arrow(e, e.Peer, e.Node, Neutral, "RequestVote", "vote?")
+		c.arrow(e, candidate, e.Node, Neutral, "RequestVote", "vote?")
 	}
 	effect, labels := Success, []string{view.VoteYes}
 	if e.Refusal != "" {
 		effect, labels = Failure, []string{view.VoteNo + ": " + e.Refusal, view.VoteNo}
 	}
-	if e.IsLate {
+	if e.Fate == rafttrace.Late {
 		effect, labels = Neutral, []string{view.VoteYes + ", too late to count", view.VoteYes + ", too late", "late"}
 	}
-	answer := c.arrow(e, e.Node, e.Peer, effect, labels...)
-	if e.IsLost {
+	answer := c.arrow(e, e.Node, candidate, effect, labels...)
+	switch e.Fate {
+	case rafttrace.Lost:
 		answer.Kind = Lost
-	} else if !e.HasArrived {
+	case rafttrace.InFlight:
 		answer.Kind = InFlight
 	}
 }
 
-func (c *electionChart) addRepair(e *rafttrace.Event) {
+func (c *electionChart) addRepair(e *rafttrace.Repair) {
 	span := func(first, last uint64) string {
 		if first == last {
 			return fmt.Sprint("#", first)
 		}
 		return fmt.Sprintf("#%d–#%d", first, last)
 	}
-	if e.IsSnapshot {
-		c.arrow(e, e.Peer, e.Node, Neutral, fmt.Sprint("InstallSnapshot up to #", e.Last), "snapshot")
-	} else {
+	switch {
+	case e.HasDiverged:
+		c.arrow(e, e.Leader, e.Node, Neutral, "overwrites its log", "overwrites")
+	case e.IsSnapshot:
+		c.arrow(e, e.Leader, e.Node, Neutral, fmt.Sprint("InstallSnapshot up to #", e.Last), "snapshot")
+	default:
 		entries := span(e.First, e.Last)
-		c.arrow(e, e.Peer, e.Node, Neutral, "AppendEntries "+entries, "Append "+entries, entries)
+		c.arrow(e, e.Leader, e.Node, Neutral, "AppendEntries "+entries, "Append "+entries, entries)
 	}
 	if e.Discarded != nil {
 		entries := span(e.Discarded[0].Index, e.Discarded[len(e.Discarded)-1].Index)

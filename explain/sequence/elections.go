@@ -31,7 +31,7 @@ const (
 func OfRange(trace []engine.TraceView, nodes []string, group string) []*Chart {
 	c := &rangeCollector{
 		group: group, nodes: nodes, names: txntrace.NamesOf(trace),
-		down: map[string]bool{}, logs: map[string][]loggedEntry{},
+		down: map[string]bool{}, lastAppend: map[string]*engine.TraceView{},
 	}
 	c.startDraft()
 	for i := range trace {
@@ -47,15 +47,19 @@ type rangeCollector struct {
 	nodes  []string
 	names  nodename.Table
 	down   map[string]bool
-	logs   map[string][]loggedEntry // the entries that each node has appended and still holds
 	charts []*Chart
 	draft  chartDraft
+
+	// lastAppend has the event of the entry with which the log of each node ends, if the trace shows that.
+	lastAppend map[string]*engine.TraceView
 }
 
-// loggedEntry is a Raft entry in the WAL of one node.
-type loggedEntry struct{ index, term, lsn uint64 }
+// appendedEntry returns the Raft entry that an event appends.
+func appendedEntry(v *engine.TraceView) view.EntryID {
+	return view.EntryID{Index: v.EntryIndex(), Term: v.Term()}
+}
 
-func (e loggedEntry) name() string { return fmt.Sprintf("#%d/%d", e.index, e.term) }
+func entryName(e view.EntryID) string { return fmt.Sprintf("#%d/%d", e.Index, e.Term) }
 
 // chartDraft is the chart that is being collected.
 type chartDraft struct {
@@ -65,7 +69,7 @@ type chartDraft struct {
 	faults         []*Event        // crashes and recoveries since the last event of the group
 	messages       map[uint64]*Event
 	downBefore     map[string]bool
-	entries        map[loggedEntry]bool // those appended, without their LSN
+	entries        map[view.EntryID]bool // those appended
 	omitted        int
 	isUndecided    bool   // a replica has campaigned, and none has won
 	summary        string // of the election, if there is one
@@ -74,7 +78,7 @@ type chartDraft struct {
 
 func (c *rangeCollector) startDraft() {
 	c.draft = chartDraft{
-		messages: map[uint64]*Event{}, entries: map[loggedEntry]bool{}, owesReply: map[string]bool{},
+		messages: map[uint64]*Event{}, entries: map[view.EntryID]bool{}, owesReply: map[string]bool{},
 		downBefore: maps.Clone(c.down),
 	}
 }
@@ -86,9 +90,9 @@ func (c *rangeCollector) handle(v *engine.TraceView) {
 		c.draft.faults = append(c.draft.faults, Fault(v))
 	// A restarted node appends START after the last record that has survived, so later entries are gone.
 	case v.EventKind() == engine.TraceAppend && v.RecordType() == view.RecordStart:
-		c.logs[v.Node] = slices.DeleteFunc(c.logs[v.Node], func(e loggedEntry) bool {
-			return e.lsn >= v.LSN
-		})
+		if last := c.lastAppend[v.Node]; last != nil && last.LSN >= v.LSN {
+			delete(c.lastAppend, v.Node)
+		}
 	case v.Range == c.group && v.EventKind() == engine.TraceAppend:
 		c.onRecord(v)
 	case v.Range == c.group && v.Message != 0 && protocol.IsRaft(v.MessageType()):
@@ -165,9 +169,14 @@ func (c *rangeCollector) onRoleChange(v *engine.TraceView) {
 }
 
 func (c *rangeCollector) onRecord(v *engine.TraceView) {
+	for _, e := range slices.Backward(view.Items(v.Payload.Raft.Discarded)) {
+		c.mark(v, RecordLost, Failure, entryName(e)+" overwritten", entryName(e))
+		c.draft.isWorthDrawing = true
+	}
 	switch {
 	case v.RecordType() == recordSnapshot:
-		c.logs[v.Node], c.draft.isWorthDrawing = nil, true
+		delete(c.lastAppend, v.Node)
+		c.draft.isWorthDrawing = true
 		c.mark(v, Note, Neutral, "installs the snapshot", "snapshot")
 	case v.EntryIndex() != 0:
 		c.onEntry(v)
@@ -176,18 +185,14 @@ func (c *rangeCollector) onRecord(v *engine.TraceView) {
 	}
 }
 
-// onEntry adds an appended entry as #index/term, after the entry that it overwrites.
+// onEntry adds an appended entry as #index/term.
 func (c *rangeCollector) onEntry(v *engine.TraceView) {
-	log, e := c.logs[v.Node], loggedEntry{v.EntryIndex(), v.Term(), v.LSN}
-	for i := len(log) - 1; i >= 0 && log[i].index >= e.index; i-- {
-		c.mark(v, RecordLost, Failure, log[i].name()+" overwritten", log[i].name())
-		log, c.draft.isWorthDrawing = log[:i], true
-	}
-	c.logs[v.Node] = append(log, e)
+	e := appendedEntry(v)
+	c.lastAppend[v.Node] = v
 	if v.RecordType() != recordMembers {
-		c.draft.entries[loggedEntry{e.index, e.term, 0}] = true
+		c.draft.entries[e] = true
 	}
-	c.mark(v, Note, Neutral, "+ "+e.name()+" "+phrase.Cut(kvtext.Escape(v.Raft), 36), "+ "+e.name())
+	c.mark(v, Note, Neutral, "+ "+entryName(e)+" "+phrase.Cut(kvtext.Escape(v.Raft), 36), "+ "+entryName(e))
 }
 
 func (c *rangeCollector) onMessage(v *engine.TraceView) {
@@ -266,18 +271,12 @@ func (c *rangeCollector) finishDraft() {
 	c.charts = append(c.charts, chart)
 }
 
-// addNotes explains the notation, and lists the last entries of each log.
+// addNotes explains the notation, and names the last entry of each log.
 func (c *rangeCollector) addNotes(chart *Chart) {
-	const maxListed = 4
 	chart.addNote("+ appends an entry, named #index/term. Heartbeats are not drawn.")
 	for _, node := range chart.Nodes {
-		log := c.logs[node]
-		var names []string
-		for _, e := range log[max(len(log)-maxListed, 0):] {
-			names = append(names, e.name())
-		}
-		if names != nil {
-			chart.addNote("The log of %s ends with %s.", node, strings.Join(names, " "))
+		if last := c.lastAppend[node]; last != nil {
+			chart.addNote("The log of %s ends with %s.", node, entryName(appendedEntry(last)))
 		}
 	}
 	chart.addOmitted(c.draft.omitted, "later event")

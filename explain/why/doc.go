@@ -19,5 +19,5 @@
 // decision ends (summary*.go, origins.go, reads.go), and the last states the rule that applied
 // (rules_choice.go). Each rule (rules.go, rules_wait.go) has a premise, and is printed only where that holds (premise.go).
 //
-// The account of a Raft group has the same form, and words the model of package rafttrace (range.go).
+// The account of a Raft group has the same form, and words the model of package rafttrace (range*.go).
 package why

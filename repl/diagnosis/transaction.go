@@ -15,11 +15,30 @@ import (
 // ExplainTransaction explains a transaction that has no waiting statement: its account, and then what
 // would end it if it is unfinished.
 func (w *World) ExplainTransaction(txn uint64) Explanation {
-	if c, isEngine := w.Cluster.(*engine.Cluster); isEngine && txntrace.IsInitial(c, txn) {
+	c, isEngine := w.Cluster.(*engine.Cluster)
+	if isEngine && c.Tooling().IsStagedWrite(txn) {
+		return Explanation{Text: describeStagedWrite(c, txn)}
+	}
+	if isEngine && txntrace.IsInitial(c, txn) {
 		return Explanation{Text: phrase.Txn(txn) + " stands for the initial values of CLUSTER SITES. " +
 			"The cluster began with them, so no commit ran."}
 	}
 	return w.explain("", func(e *explanation) { e.addTransaction(txn) })
+}
+
+// describeStagedWrite explains a write of LOGS, whose outcome only Raft decides.
+func describeStagedWrite(c *engine.Cluster, txn uint64) string {
+	outcome := "It commits if a leader commits its entry."
+	status, _ := c.Status(txn)
+	switch {
+	case status.Outcome == view.OutcomeCommitted:
+		outcome = "It committed, because a leader committed its entry."
+	case c.Tooling().RaftAnomalies() != nil:
+		outcome = "One of Raft's properties is violated, so it can be lost even after a leader has committed it."
+	case status.Outcome == view.OutcomeAborted:
+		outcome = "It is lost, because a leader without its entry has committed a newer one."
+	}
+	return phrase.Txn(txn) + " is a write that LOGS has staged. " + outcome + " WHY r1 tells the election."
 }
 
 func (e *explanation) addTransaction(txn uint64) {

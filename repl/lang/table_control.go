@@ -267,13 +267,14 @@ var clusterRows = []Row{
 		Text: "Splits a range at a key. ON places the new range, which must then be empty, on " +
 			"another node.",
 		Example: "SPLIT m ON n3; RANGES => ROWS 4"},
-	{Form: "LOGS term ... | ...", Stmt: Logs{}, Does: trait.Configures,
-		Text: "Stages a Raft exercise on a new cluster with one range. Each replica, in node order, gets a log of " +
-			"no-op entries with these terms, and becomes a follower in the highest term. Only the first entry, of " +
-			"term 1, is committed. LOGS prints who can win, and so does WHY r1 after a fault. The clock is then " +
+	{Form: "LOGS entry ... | ...", Stmt: Logs{}, Does: trait.Configures,
+		Text: "Stages a Raft exercise on a new cluster with one range. Each replica, in node order, gets a log of at most " +
+			"1,000 entries, and becomes a follower in the highest term. An entry is its term, for a no-op, or " +
+			"term:key=value for a write. Each write is a transaction that commits if its entry does. Only the first " +
+			"entry, of term 1, is committed. LOGS prints who can win, and so does WHY r1 after a fault. The clock is then " +
 			"held until LEAD, STEP, RUN, ADVANCE, a read or a write. It refuses falling terms and logs against Log " +
 			"Matching, but not all logs that cannot occur.",
-		Example: "CLUSTER NODES 3 REPLICAS 3 RANGES 1; LOGS 1 2 2 | 1 3 | 1\nLEAD ON n1; WHY r1"},
+		Example: "CLUSTER NODES 3 REPLICAS 3 RANGES 1; LOGS 1 2:x=1 | 1 3:x=2 | 1\nLEAD ON n1; WHY r1; GET x => 1"},
 	{Form: "LEAD [key | RANGE range] ON node", Stmt: Lead{}, Does: trait.AdminOp | Steps,
 		Text: "Transfers leadership of the key's range to the replica on that node. Locks held at " +
 			"the old leader are lost. If the node cannot reach a leader, its replica starts an " +

@@ -67,3 +67,18 @@ func SplitTxns(names string) (ids []uint64) {
 	}
 	return ids
 }
+
+// Repair is what the trace records of a Raft follower that takes entries that it has missed, or
+// that replace its own. It belongs to the first record that the leader's message makes it append.
+type Repair struct {
+	// Leader has sent the message, in Term.
+	Leader NodeID
+	Term   uint64
+	// LastIndex is the index of the last entry that the message brings.
+	LastIndex uint64
+	// The follower discards the entries from FirstDiscarded on, which have DiscardedTerms.
+	FirstDiscarded uint64
+	DiscardedTerms []uint64
+	// HasDiverged means that the follower had applied an entry that the leader lacks (rule Z3).
+	HasDiverged bool
+}

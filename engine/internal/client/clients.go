@@ -22,6 +22,7 @@ type Clients struct {
 	prepared       preparedIndex
 	lastID         base.TxnID     // the serial number of the most recently begun transaction
 	chosenID       base.TxnID     // the reserved ID for the next transaction, or 0
+	lastStagedID   base.TxnID     // the transactions up to it are writes of LOGS
 	first          *Txn           // oldest in the list of transactions not ended by their client
 	last           *Txn           // tail of that list
 	lostCount      int            // transactions in the list whose coordinator crashed

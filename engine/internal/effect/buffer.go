@@ -33,6 +33,14 @@ func (l *buffer) add(k Kind) *Effect { return (*List)(l).add(k) }
 func (l *buffer) Append(rec wal.Record, decision bool) {
 	e := l.add(Append)
 	e.Record, e.Decision = rec, decision
+	e.Repair = nil
+}
+
+func (l *buffer) AppendRepair(rec wal.Record, repair *base.Repair) {
+	e := l.add(Append)
+	e.Record = rec
+	e.Decision = true
+	e.Repair = repair
 }
 
 func (l *buffer) Send(m msg.Message) { l.add(Send).Msg = m }

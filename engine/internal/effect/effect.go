@@ -79,6 +79,7 @@ type Effect struct {
 	Txn        base.TxnID
 	Msg        msg.Message  // Send, Resume
 	Record     wal.Record   // Append
+	Repair     *base.Repair // Append: nil unless the record begins a repair of a Raft log
 	Timer      *Timer       // SetTimer, StopTimer
 	Delay      base.Time    // SetTimer
 	What       What         // Trace without a Point: the event kind
@@ -166,6 +167,7 @@ type Priority struct{ Background bool }
 // Sink receives the effects of a step as they are emitted.
 type Sink interface {
 	Append(rec wal.Record, decision bool)
+	AppendRepair(rec wal.Record, repair *base.Repair)
 	Send(m msg.Message)
 	SetTimer(t *Timer, kind uint8, arg uint64, after base.Time, background bool)
 	StopTimer(t *Timer)
@@ -231,6 +233,11 @@ func (l *List) Append(rec wal.Record) { l.Sink.Append(rec, false) }
 
 // AppendDecision is like Append, for a record that even a full disk must accept (rule W3).
 func (l *List) AppendDecision(rec wal.Record) { l.Sink.Append(rec, true) }
+
+// AppendRepair is like AppendDecision, and adds repair to the record's trace event.
+func (l *List) AppendRepair(rec wal.Record, repair *base.Repair) {
+	l.Sink.AppendRepair(rec, repair)
+}
 
 // Send sends m to the recipient named in its header.
 func (l *List) Send(m msg.Message) { l.Sink.Send(m) }

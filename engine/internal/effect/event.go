@@ -152,10 +152,10 @@ const (
 	Delaying
 	DiskSet
 	Corrupted
-	Campaigned  // an election started; from here on Who is the range, Count the term
-	Elected     // a replica won an election
-	LeaderReady // the leader's no-op is committed, and the directory points to it
-	SteppedDown
+	Campaigned      // an election started; from here on Who is the range, Count the term
+	Elected         // a replica won an election
+	LeaderReady     // the leader has committed up to Index, and the directory points to it
+	SteppedDown     // Why is the cause, Value the peer whose message caused it, TS its term
 	NotLeader       // a replica rejected a request because it is not the leader
 	ClockSet        // Value is the offset, Count the rate
 	UncertaintySet  // TS is a snapshot, Count its uncertainty limit (rule K5)

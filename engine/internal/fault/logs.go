@@ -1,20 +1,32 @@
 package fault
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
+	"conclave/engine/internal/base"
 	"conclave/engine/internal/node"
+	"conclave/engine/internal/raft"
+	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/scheduler"
 	"conclave/engine/internal/sim"
+	"conclave/engine/internal/wal"
+	"conclave/engine/tooling"
 	"conclave/engine/view"
 )
 
-// StageLogs implements LOGS. Each log is the terms of its entries. hasRunTxn says whether a
-// transaction has begun. After an error nothing has changed.
-func StageLogs(s *scheduler.Scheduler, logs [][]uint64, hasRunTxn bool) error {
+// Clients is what LOGS needs of package client.
+type Clients interface {
+	LastTxnID() base.TxnID
+	StageWrite(id base.RangeID, coordinator base.NodeID, w base.Write) *wal.Committed
+}
+
+// StageLogs implements LOGS. After an error nothing has changed.
+func StageLogs(s *scheduler.Scheduler, clients Clients, logs [][]tooling.StagedEntry) error {
 	w := s.World
 	if err := checkShape(w, len(logs)); err != nil {
 		return err
@@ -29,7 +41,7 @@ func StageLogs(s *scheduler.Scheduler, logs [][]uint64, hasRunTxn bool) error {
 		return err
 	}
 	first, _, _ := w.Group(d.ID).FirstConfig()
-	if hasRunTxn || config.To != 0 || !slices.Equal(config.Voters, first) {
+	if clients.LastTxnID() != 0 || config.To != 0 || !slices.Equal(config.Voters, first) {
 		return view.Errorf(view.ErrLimit,
 			"LOGS needs a new cluster, without data, transactions or moves. RESET creates one.")
 	}
@@ -47,8 +59,38 @@ func StageLogs(s *scheduler.Scheduler, logs [][]uint64, hasRunTxn bool) error {
 		return view.Errorf(view.ErrBusy,
 			"LOGS needs an idle cluster, and events are pending. RESET creates a new one.")
 	}
-	w.StageLogs(d.ID, logs)
+	w.StageLogs(d.ID, entriesOf(logs, d, clients))
 	return nil
+}
+
+// entriesOf returns the entries of each log after its first. Each distinct write becomes a
+// transaction. They begin in the order of term and index, so that timestamps rise in each log.
+func entriesOf(
+	logs [][]tooling.StagedEntry, d *ranges.Descriptor, clients Clients,
+) [][]*wal.RaftEntry {
+	staged := map[raft.EntryID]tooling.StagedEntry{}
+	for _, log := range logs {
+		for i, e := range log {
+			staged[raft.EntryID{Term: e.Term, Index: uint64(i + 1)}] = e
+		}
+	}
+	byTermAndIndex := func(a, b raft.EntryID) int {
+		return cmp.Or(cmp.Compare(a.Term, b.Term), cmp.Compare(a.Index, b.Index))
+	}
+	entries := make([][]*wal.RaftEntry, len(logs))
+	for _, id := range slices.SortedFunc(maps.Keys(staged), byTermAndIndex)[1:] {
+		e := &wal.RaftEntry{Range: d.ID, Term: id.Term, Index: id.Index, Commit: 1, Record: &wal.NoOp{}}
+		if write := staged[id]; write.Key != "" {
+			w := base.Write{Key: write.Key, Value: base.Value{Data: write.Value}}
+			e.Record = clients.StageWrite(d.ID, d.Node, w)
+		}
+		for i, log := range logs {
+			if id.Index <= uint64(len(log)) && log[id.Index-1].Term == id.Term {
+				entries[i] = append(entries[i], e)
+			}
+		}
+	}
+	return entries
 }
 
 // checkShape returns an error unless the cluster is one Raft group with a replica for each log.
@@ -88,32 +130,35 @@ func checkShape(w *node.World, numLogs int) error {
 
 // checkLogs returns an error for some of the logs that Raft cannot produce. It accepts others, such
 // as 1 2 | 1 1 2, in which term 2 begins at two indexes.
-func checkLogs(logs [][]uint64, names []string) error {
+func checkLogs(logs [][]tooling.StagedEntry, names []string) error {
 	for i, log := range logs {
-		if len(log) == 1 && looksLikeJoinedTerms(log[0]) {
-			digits := strings.Split(strconv.FormatUint(log[0], 10), "")
+		if len(log) == 1 && looksLikeJoinedTerms(log[0].Term) {
+			digits := strings.Split(strconv.FormatUint(log[0].Term, 10), "")
 			return view.Errorf(view.ErrLimit, "the log of %s is one entry of term %d, but a log begins "+
 				"with term 1. Put spaces between the terms, as in %s.",
-				names[i], log[0], strings.Join(digits, " "))
+				names[i], log[0].Term, strings.Join(digits, " "))
 		}
-		if len(log) == 0 || log[0] != 1 {
+		if len(log) == 0 || log[0].Term != 1 {
 			return view.Errorf(view.ErrLimit, "the log of %s does not begin with term 1, but a range "+
 				"starts with that entry on every replica. Put a 1 before each log.", names[i])
 		}
+		if log[0].Key != "" {
+			return view.Errorf(view.ErrLimit, "the log of %s begins with a write, but a range starts "+
+				"with an empty entry on every replica. Put a 1 before each log.", names[i])
+		}
 		for k := 1; k < len(log); k++ {
-			if log[k] < log[k-1] {
+			if log[k].Term < log[k-1].Term {
 				return view.Errorf(view.ErrLimit, "the log of %s cannot occur: its term falls from %d "+
 					"to %d at index %d, and the terms in a log never decrease.",
-					names[i], log[k-1], log[k], k+1)
+					names[i], log[k-1].Term, log[k].Term, k+1)
 			}
 		}
 	}
 	for i := range logs {
 		for k := range i {
-			if differs, agrees := findMismatch(logs[k], logs[i]); agrees != 0 {
-				return view.Errorf(view.ErrLimit, "the logs of %s and %s violate Log Matching: both have "+
-					"term %d at index %d, so they must be equal up to there, but they differ at index %d.",
-					names[k], names[i], logs[i][agrees-1], agrees, differs)
+			if problem := findMismatch(logs[k], logs[i]); problem != "" {
+				return view.Errorf(view.ErrLimit, "the logs of %s and %s violate Log Matching: %s.",
+					names[k], names[i], problem)
 			}
 		}
 	}
@@ -126,16 +171,20 @@ func looksLikeJoinedTerms(number uint64) bool {
 	return len(digits) > 1 && digits[0] == '1' && slices.IsSorted(digits)
 }
 
-// findMismatch returns the first index at which two logs differ, and the first later one at which
-// they agree. Each is 0 if there is none.
-func findMismatch(a, b []uint64) (differs, agrees int) {
+// findMismatch says how two logs violate Log Matching, or returns "".
+func findMismatch(a, b []tooling.StagedEntry) (problem string) {
+	differs := 0 // the first index at which the terms differ
 	for i := range min(len(a), len(b)) {
 		switch {
-		case a[i] != b[i] && differs == 0:
-			differs = i + 1
-		case a[i] == b[i] && differs != 0:
-			return differs, i + 1
+		case a[i].Term != b[i].Term:
+			differs = cmp.Or(differs, i+1)
+		case differs != 0:
+			return fmt.Sprintf("both have term %d at index %d, so they must be equal up to there, but "+
+				"they differ at index %d", a[i].Term, i+1, differs)
+		case a[i] != b[i]:
+			return fmt.Sprintf("both have term %d at index %d, so they must have the same write there. "+
+				"Write that entry alike in both, or change a term", a[i].Term, i+1)
 		}
 	}
-	return differs, 0
+	return ""
 }

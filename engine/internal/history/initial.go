@@ -22,3 +22,14 @@ func (st *Store) AddInitialValues(records []*wal.Committed) {
 	}
 	st.End(&log, base.InitialTxn, check.Committed, base.InitialTS, 0)
 }
+
+// AddStagedWrite records the transaction of a write of LOGS. Its outcome is unknown, so both its
+// commit and its loss are correct.
+func (st *Store) AddStagedWrite(rec *wal.Committed) {
+	log := st.Begin(&txn.Txn{ID: rec.Txn, Start: rec.StartTS})
+	if log.IsRecorded() {
+		t, w := log.txn(), rec.Writes[0]
+		t.Ops = append(t.Ops, check.Op{Kind: check.Write, Key: w.Key, Value: w.Value.Data})
+	}
+	st.End(&log, rec.Txn, check.Unknown, 0, 0)
+}

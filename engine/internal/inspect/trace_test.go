@@ -37,7 +37,7 @@ func (h handTrace) last() view.Trace { return inspect.Trace(h.sched, 1)[0] }
 func (h handTrace) addRecord(header trace.Header, rec wal.Record) {
 	header.What = effect.Appended
 	if trace.IsLarge(rec) {
-		h.AddLargeRecord(header, 1, rec)
+		h.AddRareRecord(header, 1, rec, nil)
 	} else {
 		h.AddRecord(header, 1, rec.Type(), wal.AppendRecord(nil, rec))
 	}

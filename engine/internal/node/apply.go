@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"conclave/engine/crashpoint"
+	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
@@ -101,7 +102,7 @@ func (n *Node) appendRecord(h *host, e *effect.Effect) (ok bool) {
 		return false
 	}
 	h.Appended++
-	n.world.noteAppended(n, h, e.Record)
+	n.world.noteAppended(n, h, e.Record, e.Repair)
 	record := h.lastRecord()
 	record.unforced = unforcedAbort(e.Record)
 	record.skipsSync = wal.IsForcedBy(n.world.Shared.Settings.UnforcingRule(), e.Record)
@@ -117,14 +118,14 @@ func (n *Node) appendRecord(h *host, e *effect.Effect) (ok bool) {
 }
 
 // noteAppended counts a record of h that n's WAL has accepted, and reports it to the trace and the
-// decision log.
-func (w *World) noteAppended(n *Node, h *host, rec wal.Record) {
+// decision log. repair may be nil.
+func (w *World) noteAppended(n *Node, h *host, rec wal.Record, repair *base.Repair) {
 	w.Counters.Records++
 	if h.replica == nil {
 		w.progress++
 	}
 	if w.DecisionLog != nil || w.Recorder != nil {
-		n.observeRecord(rec)
+		n.observeRecord(rec, repair)
 	}
 }
 

@@ -177,7 +177,12 @@ func (h *host) Append(rec wal.Record, decision bool) {
 		return
 	}
 	h.Appended++
-	n.world.noteAppended(n, h, rec)
+	n.world.noteAppended(n, h, rec, nil)
+}
+
+// AppendRepair implements effect.Sink. Repairs are rare, so they take the general path.
+func (h *host) AppendRepair(rec wal.Record, repair *base.Repair) {
+	h.node.world.fast.leave(h).AppendRepair(rec, repair)
 }
 
 // Send implements effect.Sink. A state machine that waits for its records to become durable is

@@ -10,6 +10,7 @@ import (
 	"conclave/engine/internal/raft"
 	"conclave/engine/internal/replication"
 	"conclave/engine/internal/sim"
+	"conclave/engine/internal/wal"
 )
 
 // groups is the table of Raft groups. In a replicated cluster every range is a Raft group;
@@ -123,16 +124,19 @@ func (gs *groups) ViolatedGroups() (violated []*replication.Group) {
 	return violated
 }
 
-// StageLogs gives each voter of a group, in node order, a log of no-op entries with the given
-// terms, and holds the clock. The voters must be up, and the group must be idle and have no data.
-func (gs *groups) StageLogs(id base.RangeID, logs [][]uint64) {
+// StageLogs gives each voter of a group, in node order, the entries that follow the group's first,
+// and holds the clock. The voters must be up, and the group must be idle and have no data.
+func (gs *groups) StageLogs(id base.RangeID, logs [][]*wal.RaftEntry) {
 	w, g := gs.world, gs.byRange[id]
 	// The logs are durable at once, so that no crash can lose a part of them.
 	settings := w.Shared.Settings
 	defer func(sync base.Time) { settings.Sync = sync }(settings.Sync)
 	settings.Sync = 0
 
-	term := slices.Max(slices.Concat(logs...))
+	term := uint64(1)
+	for _, e := range slices.Concat(logs...) {
+		term = max(term, e.Term)
+	}
 	g.Stage()
 	g.leaderTerm = 0
 	g.highestTerm = term

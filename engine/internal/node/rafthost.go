@@ -46,6 +46,10 @@ func (rh raftHost) HasHealthyDisk(n base.NodeID) bool {
 	return rh.node.world.Nodes[n].disk.Mode() == sim.DiskOK
 }
 
+func (rh raftHost) CommittedTerm(index uint64) (term uint64, isKnown bool) {
+	return rh.group.CommittedTerm(index)
+}
+
 func (rh raftHost) ElectionTimeout() base.Time {
 	w := rh.node.world
 	shortest := w.Shared.Settings.ElectionTimeout
@@ -92,9 +96,8 @@ func (rh raftHost) SetServing(r *participant.Participant) {
 		return
 	}
 	if term > g.leaderTerm {
-		w.exec.deferTask(func() {
-			w.trace(rh.node.ID, effect.LeaderReady, 0, &base.Facts{Who: g.Range.String(), Count: term})
-		})
+		f := base.Facts{Who: g.Range.String(), Count: term, Index: rh.replica.Raft.Status().CommitIndex}
+		w.exec.deferTask(func() { w.trace(rh.node.ID, effect.LeaderReady, 0, &f) })
 		if !g.leaderChanged {
 			g.leaderChanged = true
 			w.groups.leaderChanges = append(w.groups.leaderChanges, g.Range)

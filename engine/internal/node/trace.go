@@ -110,8 +110,9 @@ func (n *Node) traceMessage(what effect.What, m msg.Message, id uint64, peer bas
 	}
 }
 
-// observeRecord reports the record just appended to the decision log and the trace.
-func (n *Node) observeRecord(rec wal.Record) {
+// observeRecord reports the record just appended to the decision log and the trace. repair may be
+// nil.
+func (n *Node) observeRecord(rec wal.Record, repair *base.Repair) {
 	w := n.world
 	lsn := n.log.LastLSN()
 	if rec.TxnID() != 0 && wal.IsForcedWithout(w.Shared.Settings.UnforcingRule(), rec) {
@@ -121,12 +122,13 @@ func (n *Node) observeRecord(rec wal.Record) {
 		w.Recorder.AddStart(n.traceHeader(effect.Appended, 0), lsn, start, n.InDoubtIDs())
 		return
 	}
-	if trace.IsLarge(rec) { // LastPayload would copy it
+	// LastPayload would copy a large record.
+	if repair != nil || trace.IsLarge(rec) {
 		if w.DecisionLog != nil {
 			w.DecisionLog.Add(n.ID, lsn, rec, nil)
 		}
 		if w.Recorder != nil {
-			w.Recorder.AddLargeRecord(n.traceHeader(effect.Appended, rec.TxnID()), lsn, rec)
+			w.Recorder.AddRareRecord(n.traceHeader(effect.Appended, rec.TxnID()), lsn, rec, repair)
 		}
 		return
 	}

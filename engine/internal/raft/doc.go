@@ -81,7 +81,7 @@
 //	messages.go   message types                  follower.go     AppendEntries, InstallSnapshot
 //	encode.go     checkpoints, recovery          membership.go   configuration changes
 //	heartbeat.go  timers, heartbeat elision      inspect.go      views for RAFT and the dashboard
-//	omit.go       SET without
+//	omit.go       SET without                    trace.go        facts for the trace
 //
 // Package replication interprets the entries and holds replies until they are committed. The
 // numbered rules are in protocol.md.

@@ -86,7 +86,7 @@ func (r *Raft) handleRequestVote(m *RequestVote, out *effect.List) {
 	case m.PreVote:
 		reply.Granted, reply.Term = true, m.Term
 	case votedForOther && !out.Settings.Omits(safety.OneVote):
-		reply.Reason = view.ReasonAlreadyVoted
+		reply.Reason, reply.VotedFor = view.ReasonAlreadyVoted, r.votedFor
 	default:
 		reply.Granted = true
 		if votedForOther {
@@ -135,11 +135,11 @@ func (r *Raft) tallyVotes(out *effect.List) {
 // rule Q5).
 func (r *Raft) becomeLeader(out *effect.List) {
 	r.role, r.leader, r.votes = Leader, r.Node, nil
-	r.leaderState = leaderState{noOpIndex: r.lastIndex() + 1}
+	r.leaderState = leaderState{noOpIndex: r.lastIndex() + 1, broadcastIndex: r.lastIndex()}
 	out.StopTimer(&r.timer)
 	r.rebuildProgress()
 	r.net.GroupChanged()
-	r.trace(effect.Elected, out)
+	r.traceElected(out)
 	out.Point(crashpoint.ElectionWon, 0)
 	if out.Settings.Without == safety.OwnTermCommit {
 		r.leadWithoutNoOp(out)

@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/slab"
+	"conclave/engine/view"
 )
 
 // followerState is the volatile state of a follower. It is reset when the term changes.
@@ -28,6 +29,7 @@ func (r *Raft) checkTerm(e *Envelope, out *effect.List) bool {
 		return false
 	}
 	if r.role != Follower || r.leader != e.From {
+		r.traceStepDown(view.ReasonOtherLeader, e, out)
 		r.becomeFollower(e.From, out)
 	}
 	if r.timer.Running {
@@ -62,8 +64,12 @@ func (r *Raft) handleAppendEntries(m *AppendEntries, out *effect.List) {
 	for _, e := range m.Entries {
 		keepConflict := e.Index <= r.lastIndex() && mutant.Active(mutant.KeepConflictingEntry)
 		if e.Index > r.commit && !r.HasEntry(EntryID{e.Term, e.Index}) && !keepConflict {
+			var repair *base.Repair
+			if out.Tracing && !appended {
+				repair = r.repairByEntries(m, e.Index)
+			}
 			r.appendEntry(e)
-			r.Persist(e, out)
+			r.persistRepair(e, repair, out)
 			f.txn, appended = m.Txn, true
 		}
 	}
@@ -104,19 +110,24 @@ func (r *Raft) handleInstallSnapshot(m *InstallSnapshot, out *effect.List) {
 		return
 	}
 	r.followerState.match = max(r.followerState.match, s.Index)
-	needsState := r.IsUninitialized() || r.followerState.hasDiverged
+	hasDiverged := r.followerState.hasDiverged
+	needsState := r.IsUninitialized() || hasDiverged
 	r.followerState.hasDiverged = false
 	if !needsState && (s.Index <= r.commit || r.HasEntry(last)) {
 		r.commitTo(s.Index, out)
 		r.acknowledge(0, out)
 		return
 	}
+	var repair *base.Repair
+	if out.Tracing {
+		repair = r.repairBySnapshot(m, hasDiverged)
+	}
 	if needsState {
 		r.syncState.truncateAfter(0)
 	}
 	r.restoreSnapshot(s)
 	r.machine.Restore(s.State)
-	r.Persist(s, out)
+	r.persistRepair(s, repair, out)
 	r.followerState.txn = 0
 	r.net.GroupChanged()
 }

@@ -37,6 +37,14 @@ func (r *Raft) Match(peer base.NodeID) uint64 {
 	return 0
 }
 
+// Next returns the leader's next index for a peer.
+func (r *Raft) Next(peer base.NodeID) uint64 {
+	if p := r.progressOf(peer); p != nil {
+		return p.sent + 1
+	}
+	return 0
+}
+
 // GetsHeartbeats reports whether the replica is a follower whose leader's heartbeats reach it.
 func (r *Raft) GetsHeartbeats() bool { return r.role == Follower && r.hasLiveLeader() }
 

@@ -16,6 +16,9 @@ type leaderState struct {
 	peers      []progress
 	noOpIndex  uint64 // the index of this term's no-op entry (rule Q5)
 	transferee transferee
+	// broadcastIndex is the last index at the latest broadcast. A peer that is sent one of those
+	// entries later has missed it. Only the trace depends on it.
+	broadcastIndex uint64
 
 	// ReadIndex (rule Q6): the leader confirms its leadership in numbered rounds of heartbeats. At
 	// most one round is in flight.
@@ -118,6 +121,7 @@ func (r *Raft) broadcast(out *effect.List) {
 			r.sendAppend(p, needsReply, out)
 		}
 	}
+	l.broadcastIndex = last
 	if l.transferee.node != 0 {
 		r.sendTimeoutNow(out)
 	}
@@ -139,6 +143,7 @@ func (r *Raft) sendAppend(p *progress, needsReply bool, out *effect.List) {
 	if p.sent < r.lastIndex() {
 		m.Entries = slices.Clip(r.entriesAfter(p.sent))
 		m.Txn = m.Entries[len(m.Entries)-1].TxnID()
+		m.MissedIndex = r.leaderState.broadcastIndex
 	}
 	p.sent, p.sentCommit, p.sentRound = r.lastIndex(), r.commit, r.leaderState.readRound
 	out.Send(m)

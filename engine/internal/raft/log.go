@@ -140,8 +140,15 @@ func (s *syncState) truncateAfter(index uint64) {
 
 // Persist appends rec to the node's WAL. A full disk still accepts it from its reserve; rejecting
 // new work is the job of the leader's participant (rule W3).
-func (r *Raft) Persist(rec wal.Record, out *effect.List) {
-	out.AppendDecision(rec)
+func (r *Raft) Persist(rec wal.Record, out *effect.List) { r.persistRepair(rec, nil, out) }
+
+// persistRepair is Persist with a repair for the trace, which may be nil.
+func (r *Raft) persistRepair(rec wal.Record, repair *base.Repair, out *effect.List) {
+	if repair == nil {
+		out.AppendDecision(rec)
+	} else {
+		out.AppendRepair(rec, repair)
+	}
 	r.unsynced = append(r.unsynced, r.lastIndex())
 }
 

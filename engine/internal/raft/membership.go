@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/wal"
+	"conclave/engine/view"
 )
 
 // Moving a replica takes three single-server configuration changes (thesis §4.1; rule Q11). The
@@ -99,6 +100,7 @@ func (r *Raft) applyConfChange(m *wal.Members, out *effect.List) {
 // term, its vote and the ID of its last entry. Otherwise a stale candidate could be elected by
 // replicas that have forgotten their logs.
 func (r *Raft) LeaveGroup(out *effect.List) {
+	r.traceStepDown(view.ReasonRemoved, nil, out)
 	r.becomeFollower(0, out)
 	out.StopTimer(&r.timer)
 	end := r.LastLog()

@@ -43,6 +43,9 @@ type AppendEntries struct {
 	Compacted    uint64 // the leader has compacted up to this index, so the follower may too
 	ReadRound    uint64 // the latest ReadIndex round (rule Q6)
 	NeedsReply   bool   // false if the message only announces LeaderCommit
+	// The entries up to MissedIndex have been broadcast before, so a follower that lacks one has
+	// missed it. Only the trace depends on it, and it is not encoded.
+	MissedIndex uint64
 }
 
 // AppendEntriesReply answers AppendEntries and InstallSnapshot. On success, the follower's log is
@@ -74,6 +77,9 @@ type RequestVoteReply struct {
 	Envelope
 	PreVote, Granted bool
 	Reason           string // why the vote was not granted
+	// VotedFor is the candidate that has the vote, if that is the Reason. Only the trace depends on
+	// it, and AppendMessage leaves it out.
+	VotedFor base.NodeID
 }
 
 // TimeoutNow tells the target of a leadership transfer to start an election at once.
@@ -246,7 +252,9 @@ func AppendWithoutCounters(b, encoded []byte) []byte {
 		return appendWithoutUint(b, encoded, 4)
 	case kindAppendEntriesReply:
 		return appendWithoutUint(b, encoded, 2)
-	case kindRequestVote, kindRequestVoteReply:
+	case kindRequestVoteReply:
+		return appendVoteWithoutTerm(b, encoded)
+	case kindRequestVote:
 		termAt := len(encoded) - 1 // the term is last, and each of its other bytes has the high bit
 		for encoded[termAt-1] >= 0x80 {
 			termAt--
@@ -254,6 +262,20 @@ func AppendWithoutCounters(b, encoded []byte) []byte {
 		return append(b, encoded[:termAt]...)
 	}
 	return append(b, encoded...)
+}
+
+// appendVoteWithoutTerm appends an encoded RequestVoteReply up to its term, which the trace's
+// VotedFor may follow.
+func appendVoteWithoutTerm(b, encoded []byte) []byte {
+	const numBeforeTerm = 4 // the transaction, the range and two nodes
+	d := codec.NewDecoder(encoded[2:])
+	d.Bool()
+	d.Bool()
+	d.StringBytes()
+	for range numBeforeTerm {
+		d.Uint()
+	}
+	return append(b, encoded[:len(encoded)-d.Remaining()]...)
 }
 
 // appendWithoutUint appends an encoded Raft message without the number that numBefore others

@@ -40,8 +40,7 @@ func (r *Raft) commitsWithoutQuorum(index uint64, out *effect.List) bool {
 // because it would reach each follower together with the older entries. The leader serves once its
 // whole log is committed, and asks the followers at once how much of it they have.
 func (r *Raft) leadWithoutNoOp(out *effect.List) {
-	// The trace keeps no Index for such an event, so TS has that of the missing no-op.
-	f := base.Facts{Who: r.Range.String(), Count: r.term, TS: r.lastIndex() + 1}
+	f := base.Facts{Who: r.Range.String(), Count: r.term, Index: r.lastIndex() + 1}
 	out.TraceOmission(safety.OwnTermCommit, 0, f)
 	r.leaderState.noOpIndex = r.lastIndex()
 	for i := range r.leaderState.peers {

@@ -98,10 +98,10 @@ func (r *Raft) Bootstrap(
 	return s
 }
 
-// Stage makes the replica a follower in term that has not voted, and gives it a log of no-op
-// entries with the given terms (LOGS). The first is the group's first entry, of term 1, and no
-// other is committed. The state machine must not have changed since that entry.
-func (r *Raft) Stage(terms []uint64, term uint64, out *effect.List) {
+// Stage makes the replica a follower in term that has not voted, and replaces the entries after the
+// group's first one, which stays the only committed entry (LOGS). The state machine must not have
+// changed since that entry.
+func (r *Raft) Stage(entries []*wal.RaftEntry, term uint64, out *effect.List) {
 	if r.lastIndex() > 1 {
 		s := &wal.Snapshot{
 			Range: r.Range, Term: 1, Index: 1, Members: r.members, State: r.machine.Snapshot(),
@@ -115,10 +115,7 @@ func (r *Raft) Stage(terms []uint64, term uint64, out *effect.List) {
 	r.followerState = followerState{}
 	r.becomeFollower(0, out)
 	out.StopTimer(&r.timer)
-	for _, entryTerm := range terms[1:] {
-		e := &wal.RaftEntry{
-			Range: r.Range, Term: entryTerm, Index: r.lastIndex() + 1, Commit: 1, Record: &wal.NoOp{},
-		}
+	for _, e := range entries {
 		r.appendEntry(e)
 		r.Persist(e, out)
 	}
@@ -188,6 +185,7 @@ func (r *Raft) Resume(m Message, out *effect.List) {
 	if e := m.Env(); e.Term > r.term && !isPreVote(m) {
 		v, _ := m.(*RequestVoteReply)
 		retry := r.role == PreCandidate && v != nil && v.Reason == view.ReasonStaleTerm
+		r.traceStepDown(view.ReasonNewerTerm, e, out)
 		r.becomeFollower(0, out)
 		r.setTermAndVote(e.Term, 0, out)
 		if retry { // the PreVote failed only for its stale term
@@ -229,10 +227,10 @@ func (r *Raft) Flush(out *effect.List) {
 	r.updateHeartbeatTimer(out)
 }
 
-// becomeFollower makes the replica a follower of leader, which is 0 if unknown.
+// becomeFollower makes the replica a follower of leader, which is 0 if unknown. If the replica may
+// be a leader, the caller first calls traceStepDown.
 func (r *Raft) becomeFollower(leader base.NodeID, out *effect.List) {
 	if r.role == Leader {
-		r.trace(effect.SteppedDown, out)
 		r.leaderState = leaderState{}
 		out.StopTimer(&r.timer)
 	}
@@ -246,11 +244,4 @@ func (r *Raft) quorum() int { return len(r.members.Voters)/2 + 1 }
 // address fills in the envelope of a message to node to.
 func (r *Raft) address(e *Envelope, to base.NodeID) {
 	e.Range.Range, e.Node, e.From, e.Term = r.Range, to, r.Node, r.term
-}
-
-// trace emits a trace event with the replica's range and term.
-func (r *Raft) trace(what effect.What, out *effect.List) {
-	if out.Tracing {
-		out.Trace(what, 0, base.Facts{Who: r.Range.String(), Count: r.term})
-	}
 }

@@ -18,6 +18,8 @@ type Group struct {
 	// DivergedNodes has the nodes that have applied another entry than the first one committed at its
 	// index. That takes a WAL that loses synced records (rule W2), a missing rule, or a bug.
 	DivergedNodes []base.NodeID
+	// IsStaged is set once LOGS has replaced the logs.
+	IsStaged bool
 	properties
 
 	bootstrap bootstrapConfig
@@ -50,6 +52,7 @@ func (g *Group) Stage() {
 	g.forgetAfter(1)
 	g.properties = properties{committers: g.committers}
 	g.DivergedNodes = nil
+	g.IsStaged = true
 }
 
 // FirstConfig returns the arguments of NewGroup.
@@ -148,6 +151,12 @@ func (g *Group) IsCommitted(e *wal.RaftEntry) bool {
 // CanCommit reports whether e is not committed but still can be.
 func (g *Group) CanCommit(e *wal.RaftEntry) bool {
 	return e.Index > g.CommitIndex && e.Term >= g.Term()
+}
+
+// CommittedTerm is TermAt for an index that may not be committed, or may precede a restart of the
+// whole cluster.
+func (g *Group) CommittedTerm(index uint64) (term uint64, isKnown bool) {
+	return g.TermAt(index), g.restoredIndex <= index && index <= g.CommitIndex
 }
 
 // TermAt returns the term of the committed entry at index.

@@ -69,10 +69,10 @@ func (r *Replica) Bootstrap(state string, isLeader bool) *wal.Snapshot {
 }
 
 // Stage is raft.Raft.Stage. The terms may be lower than the replica's, so it forgets its lease too.
-func (r *Replica) Stage(terms []uint64, term uint64, out *effect.List) {
+func (r *Replica) Stage(entries []*wal.RaftEntry, term uint64, out *effect.List) {
 	out.StopTimer(&r.lease.waitTimer)
 	r.lease = lease{}
-	r.Raft.Stage(terms, term, out)
+	r.Raft.Stage(entries, term, out)
 }
 
 // AcceptsRequests reports whether the replica is a serving leader that is not transferring

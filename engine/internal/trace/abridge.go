@@ -125,7 +125,7 @@ func withHeader(empty, other msg.Message) msg.Message {
 // appendOriginal appends what follows an abridged message or record. e holds the original.
 func appendOriginal(b []byte, e *effect.Event) []byte {
 	f := e.Details()
-	b = codec.AppendUint(appendFacts(b, &f), f.Index)
+	b = appendFacts(b, &f)
 	writes, reads := e.Data()
 	return codec.AppendUint(codec.AppendUint(b, uint64(len(writes))), uint64(len(reads)))
 }
@@ -133,7 +133,6 @@ func appendOriginal(b []byte, e *effect.Event) []byte {
 func readOriginal(d *codec.Decoder, e *effect.Event) {
 	e.IsAbridged = true
 	e.Facts = readFacts(d)
-	e.Facts.Index = d.Uint()
 	e.Payload.NumWrites = int(d.Uint())
 	e.Payload.NumReads = int(d.Uint())
 }

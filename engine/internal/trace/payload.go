@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/codec"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
+	"conclave/engine/internal/raft"
 	"conclave/engine/internal/ranges"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
@@ -158,14 +159,46 @@ func readInDoubt(d *codec.Decoder) view.List[uint64] {
 	return view.ListOf(slices.Compact(txns)...)
 }
 
+// appendRepair appends a repair, which may be nil.
+func appendRepair(b []byte, repair *base.Repair) []byte {
+	b = codec.AppendBool(b, repair != nil)
+	if repair == nil {
+		return b
+	}
+	b = codec.AppendUint(append(b, byte(repair.Leader)), repair.Term)
+	b = codec.AppendBool(codec.AppendUint(b, repair.LastIndex), repair.HasDiverged)
+	b = codec.AppendUint(b, repair.FirstDiscarded)
+	return codec.AppendList(b, repair.DiscardedTerms, codec.AppendUint)
+}
+
+func readRepair(d *codec.Decoder, names nodename.Table) (f view.RaftFacts) {
+	if !d.Bool() {
+		return f
+	}
+	f.Peer = base.NodeID(d.Byte()).Name(names)
+	f.PeerTerm = d.Uint()
+	f.RepairedUpTo = d.Uint()
+	f.HasDiverged = d.Bool()
+	first := d.Uint()
+	var discarded []view.EntryID
+	for i, term := range codec.List(d, (*codec.Decoder).Uint) {
+		discarded = append(discarded, view.EntryID{Index: first + uint64(i), Term: term})
+	}
+	f.Discarded = view.ListOf(discarded...)
+	return f
+}
+
 // readPayload reads what follows the usual encoding of e.
 func readPayload(d *codec.Decoder, e *effect.Event) {
 	_, isScanReply := e.Msg.(*msg.ScanReply)
+	vote, isVote := e.Msg.(*raft.RequestVoteReply)
 	switch {
 	case e.What == effect.Submitted:
 		readStatement(d, e)
 	case isScanReply:
 		readNumPairs(d, e)
+	case isVote:
+		vote.VotedFor = base.NodeID(d.Byte())
 	case e.Point == crashpoint.PrepareSend:
 		e.Payload.Plan = readPlan(d, e.Names)
 	case e.Point == crashpoint.EntryCommitted:
@@ -173,6 +206,11 @@ func readPayload(d *codec.Decoder, e *effect.Event) {
 		e.Payload.Index = d.Uint()
 	case e.Record != nil && e.Record.Type() == wal.TypeStart:
 		e.Payload.InDoubt = readInDoubt(d)
+	case e.Record != nil:
+		e.Payload.Raft = readRepair(d, e.Names)
+		if d.Remaining() > 0 {
+			readOriginal(d, e)
+		}
 	default:
 		readOriginal(d, e)
 	}

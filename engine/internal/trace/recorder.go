@@ -76,9 +76,13 @@ func (r *Recorder) AddRecord(h Header, lsn base.LSN, t wal.Type, payload []byte)
 	r.close(append(append(b, byte(t)), payload...))
 }
 
-// AddLargeRecord is AddRecord for a record of which IsLarge is true.
-func (r *Recorder) AddLargeRecord(h Header, lsn base.LSN, rec wal.Record) {
-	payload := appendOriginal(wal.AppendRecord(nil, abridgeRecord(rec)), &effect.Event{Record: rec})
+// AddRareRecord is AddRecord for a record of which IsLarge is true, or that begins a repair of a
+// Raft log. repair is otherwise nil.
+func (r *Recorder) AddRareRecord(h Header, lsn base.LSN, rec wal.Record, repair *base.Repair) {
+	payload := appendRepair(wal.AppendRecord(nil, abridgeRecord(rec)), repair)
+	if IsLarge(rec) {
+		payload = appendOriginal(payload, &effect.Event{Record: rec})
+	}
 	r.AddRecord(h, lsn, rec.Type(), payload)
 }
 
@@ -100,7 +104,11 @@ func (r *Recorder) AddMessage(h Header, m msg.Message, id uint64, peer base.Node
 		r.close(appendOriginal(raft.AppendAny(append(b, 0), short), &effect.Event{Msg: m}))
 		return
 	}
-	r.close(raft.AppendAny(append(b, 0), m))
+	b = raft.AppendAny(append(b, 0), m)
+	if reply, is := m.(*raft.RequestVoteReply); is && reply.VotedFor != 0 {
+		b = append(b, byte(reply.VotedFor))
+	}
+	r.close(b)
 }
 
 // ReserveReply reserves a slot for the next AddReply. A reply to a client must appear in the trace
@@ -158,7 +166,10 @@ func readHeader(b []byte) Header {
 	}
 }
 
-// appendFacts appends a bit mask of the non-empty strings of f, those strings, and the two numbers.
+// hasIndexBit is set in the mask of facts that have an Index, as few have.
+const hasIndexBit = 128
+
+// appendFacts appends a bit mask of the non-empty strings of f, those strings, and the numbers.
 func appendFacts(b []byte, f *base.Facts) []byte {
 	maskAt := len(b)
 	b = append(b, 0)
@@ -169,6 +180,10 @@ func appendFacts(b []byte, f *base.Facts) []byte {
 	b = appendOptional(b, maskAt, 16, f.Status)
 	b = appendOptional(b, maskAt, 32, f.Why)
 	b = appendOptional(b, maskAt, 64, f.Text)
+	if f.Index != 0 {
+		b[maskAt] |= hasIndexBit
+		b = codec.AppendUint(b, f.Index)
+	}
 	return codec.AppendUint(codec.AppendUint(b, f.TS), f.Count)
 }
 
@@ -188,6 +203,9 @@ func readFacts(d *codec.Decoder) (f base.Facts) {
 		if mask&(1<<i) != 0 {
 			*s = d.String()
 		}
+	}
+	if mask&hasIndexBit != 0 {
+		f.Index = d.Uint()
 	}
 	f.TS, f.Count = d.Uint(), d.Uint()
 	return f

@@ -136,7 +136,7 @@ func TestLargeEventsAreAbridged(t *testing.T) {
 		if e.Msg != nil {
 			addEvent(r, &e)
 		} else if IsLarge(e.Record) {
-			r.AddLargeRecord(Header{What: e.What}, 0, e.Record)
+			r.AddRareRecord(Header{What: e.What}, 0, e.Record, nil)
 		}
 	}
 	kept := keptEvents(r)

@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/errcode"
+	"conclave/engine/tooling"
 	"conclave/engine/view"
 	"conclave/explain/rafttrace"
 	"conclave/explain/why"
@@ -23,11 +24,15 @@ func (a *Admin) Lead(st lang.Lead) *engine.Ticket {
 
 // Logs stages the logs of an exercise, and says who can win.
 func (a *Admin) Logs(call *stmt.Call, st lang.Logs) *result.Error {
-	logs := make([][]uint64, len(st.Terms))
+	logs := make([][]tooling.StagedEntry, len(st.Terms))
 	for i, terms := range st.Terms {
 		for _, term := range terms {
-			logs[i] = append(logs[i], uint64(term.V))
+			logs[i] = append(logs[i], tooling.StagedEntry{Term: uint64(term.V)})
 		}
+	}
+	for _, w := range st.Writes {
+		e := &logs[w.Log][w.Entry]
+		e.Key, e.Value = w.Key, w.Value
 	}
 	if err := a.act(call, func() error { return a.cluster.Tooling().StageLogs(logs) }); err != nil {
 		return err
@@ -82,8 +87,9 @@ func (a *Admin) describeCampaign(node, rangeName string) string {
 	if !a.cluster.IsQuiescent() {
 		return node + " is campaigning in " + rangeName
 	}
-	var campaign *rafttrace.Event
-	if g := rafttrace.Group(a.cluster, rangeName); g != nil {
+	var campaign *rafttrace.Campaign
+	g := rafttrace.Group(a.cluster, rangeName)
+	if g != nil {
 		campaign = rafttrace.LastCampaign(a.cluster.Trace(0), g, node)
 	}
 	switch {
@@ -92,7 +98,8 @@ func (a *Admin) describeCampaign(node, rangeName string) string {
 	case campaign.HasWon:
 		return fmt.Sprintf("%s won term %d in %s, but no longer leads", node, campaign.Term, rangeName)
 	}
-	return node + " campaigned in " + rangeName + " and was not elected"
+	return node + " campaigned in " + rangeName + " and was not elected" +
+		why.DescribeDefeat(campaign, rafttrace.ForecastOf(a.cluster, g))
 }
 
 func leaderSentence(node, rangeName string, term uint64) string {

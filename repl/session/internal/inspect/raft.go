@@ -25,7 +25,7 @@ const maxRaftEntries = 1000
 func (in *Inspector) Raft(x *stmt.Call, st lang.Raft) *result.Error {
 	groups := in.Cluster.RaftViews(st.Key, maxRaftEntries)
 	columns := []string{
-		"range", "node", "role", "term:n", "commit:n", "first_index:n", "log:nl", "match:n",
+		"range", "node", "role", "term:n", "commit:n", "first_index:n", "log:nl", "next:n", "match:n",
 		"votes:n", "voted_for", "timer",
 	}
 	hasLeases := len(groups) > 0 && groups[0].LeaderLease > 0
@@ -37,9 +37,12 @@ func (in *Inspector) Raft(x *stmt.Call, st lang.Raft) *result.Error {
 	var tables, sentences []string
 	for _, g := range groups {
 		for _, r := range g.Replicas {
-			var match, votes, timer any
+			var next, match, votes, timer any
 			if g.Leader != "" && r.Role != view.RoleLeader && r.Role != view.RoleDown {
 				match = r.Match
+			}
+			if r.Next != 0 && r.Role != view.RoleLeader {
+				next = r.Next
 			}
 			if r.Votes > 0 {
 				votes = r.Votes
@@ -48,7 +51,7 @@ func (in *Inspector) Raft(x *stmt.Call, st lang.Raft) *result.Error {
 				timer = (time.Duration(r.Deadline) - now).String()
 			}
 			row := []any{
-				g.Range, r.Node, r.Role, r.Term, r.Commit, r.FirstIndex, termsOf(r.Log), match, votes,
+				g.Range, r.Node, r.Role, r.Term, r.Commit, r.FirstIndex, termsOf(r.Log), next, match, votes,
 				stmt.OrAbsent(r.VotedFor), timer,
 			}
 			if hasLeases && r.Role == view.RoleLeader {
