@@ -209,3 +209,13 @@ func TestFigure8FailsOnMutantWithoutItsRule(t *testing.T) {
 	s := newHarness(t, "figure-8", 120, 40).pressUntil("space", "What does it commit?")
 	s.pressUntil("space", "the script failed").shows("commit index 2")
 }
+
+func TestLogsStayAboveTextAboutTheirRange(t *testing.T) {
+	const row = "n3  follower      term 4 [1] [2] [4]"
+	s := newHarness(t, "", 80, 24)
+	s.press(":CLUSTER NODES 3 REPLICAS 3 RANGES 1; SET raft paper", "enter").mustShow("Raft (paper), 3 replicas")
+	s.press(":SET without consistency-check; LOGS 1 3 | 1 3 | 1 2", "enter").mustShow("[1] (2)", "n1 can win")
+	s.press(":LEAD ON n1", "enter").mustShow(row, "next match")
+	s.press(":WHY r1", "enter").mustShow(row, "State Machine Safety is violated. n1 leads r1")
+	s.press(":CHECK", "enter").mustShow(row, "ANOMALY")
+}

@@ -206,7 +206,7 @@ func describeResults(s *scene.Scene, note string) (list []string) {
 			list = append(list, sentence(r.Session+" ran "+r.Statement+": "+r.Answer, r.Detail))
 		}
 	}
-	list = append(list, describeRaftMessages(s)...)
+	list = append(list, describeRaftView(s)...)
 	for _, r := range facts.PictureResults {
 		if !slices.Contains(s.Step.Tables, r) {
 			list = append(list, describeOutput(r))

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/tui/internal/scene"
+	"conclave/util/text/lazy"
 	"conclave/util/text/phrase"
 )
 
@@ -18,12 +19,20 @@ var spokenFates = map[string]string{
 	scene.Refused: "not delivered, node down",
 }
 
-// describeRaftMessages returns the messages that the Raft view draws, as sentences such as "n1 to n2 and n3:
-// AppendEntries prev 1/1, entry #2." The equal messages of one sender share a sentence.
-func describeRaftMessages(s *scene.Scene) (list []string) {
-	if s.Raft == nil {
+// drawnEntry matches an entry in the label of a Raft message, which names it as index/term.
+var drawnEntry = lazy.Regexp(`(\d+)/(\d+)`)
+
+// describeRaftView returns what the latest step has changed in the Raft view: its messages, and then the logs.
+func describeRaftView(s *scene.Scene) []string {
+	if s.Raft == nil || s.Raft.IsOfEarlierStep {
 		return nil
 	}
+	return append(describeRaftMessages(s), s.Raft.Table.DescribeChanges()...)
+}
+
+// describeRaftMessages returns the messages that the Raft view draws, as sentences such as "n1 to n2 and n3:
+// AppendEntries prev index 1, term 1, entry #2." The equal messages of one sender share a sentence.
+func describeRaftMessages(s *scene.Scene) (list []string) {
 	messages := slices.Clone(s.Raft.Finished)
 	for _, m := range s.Network.Messages {
 		if m.Range == s.Raft.Table.Range {
@@ -36,7 +45,8 @@ func describeRaftMessages(s *scene.Scene) (list []string) {
 	var broadcasts []broadcast
 	receivers := map[broadcast][]string{}
 	for _, m := range messages {
-		b := broadcast{m.From, cmp.Or(m.RPC, m.Words), m.Fate}
+		rpc := drawnEntry().ReplaceAllString(m.RPC, "index $1, term $2")
+		b := broadcast{m.From, cmp.Or(rpc, m.Words), m.Fate}
 		if receivers[b] == nil {
 			broadcasts = append(broadcasts, b)
 		}

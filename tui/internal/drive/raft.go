@@ -255,6 +255,7 @@ func (b *sceneBuilder) addRaftView(s *scene.Scene) {
 	}
 	b.refitRaftKeys(g)
 	s.Raft = &scene.Raft{Table: rafttable.Table{Raft: *g, Now: time.Duration(b.now)}}
+	s.Raft.IsOfEarlierStep = !b.actionHasEvents()
 	before := cache.raftViewAction.before
 	if before != nil && before.Raft != nil && before.Raft.Table.Range == g.Range {
 		s.Raft.Table.Before = &before.Raft.Table.Raft

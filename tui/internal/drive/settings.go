@@ -97,6 +97,15 @@ func (b *sceneBuilder) addSettings(s *scene.Scene) {
 	if isOnePhase && !isDefault && shown.protocol != protocol.None {
 		title, abbrev = "one-phase commit", "1PC"
 	}
+	// A cluster that is one Raft group is about Raft, unless a transaction of several statements is in focus.
+	if b.c.Replicas() > 1 && len(b.c.RangeViews()) == 1 && (isDefault || t.isSingleStatement()) {
+		title = "Raft (thesis)"
+		if b.c.RaftViews("", 1)[0].IsPaper {
+			title = "Raft (paper)"
+		}
+		abbrev = title
+		s.Step.IsDefault = false
+	}
 	// The header names the cluster's replication and its source of timestamps, if it has replicas
 	// or no oracle.
 	cluster := ""

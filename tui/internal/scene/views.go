@@ -13,6 +13,8 @@ type Raft struct {
 	// trace events keeps those of the step before, so that they stay on the screen while the
 	// script's narration explains them.
 	Finished []Message
+	// IsOfEarlierStep means that Finished and the table's changes have been kept in that way.
+	IsOfEarlierStep bool
 }
 
 // Saga is the saga view, which replaces the messages of the commit protocol.

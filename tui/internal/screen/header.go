@@ -49,7 +49,6 @@ func (p *painter) drawHeader() {
 		if progress != "" && nameWidth+len(progress)+len(protocol) > room {
 			progress = fmt.Sprintf("%d/%d", step.Number, step.Count)
 			protocol, _, _ = strings.Cut(protocol, ",") // without the replicas and the clocks
-			summaries = append(summaries, protocol)
 		}
 		if nameWidth+len(progress)+len(protocol) > room {
 			name = strings.TrimSuffix(name, ".kv")
@@ -67,7 +66,8 @@ func (p *painter) drawHeader() {
 		x = left.Put(x, 0, missingRule, style.Bad) + gap
 	}
 	if missingRule != "" {
-		summaries = append(summaries, "")
+		withoutCluster, _, _ := strings.Cut(summaries[len(summaries)-1], ",")
+		summaries = append(summaries, withoutCluster, "")
 	}
 	summary := span{longestFit(left.W-x, summaries...), style.Dim}
 	if p.s.OffScript {

@@ -93,6 +93,9 @@ func (p *painter) choosePicture(showsMarks bool) picture {
 		return p.sessionList()
 	case s.Step.Tables != nil && !showsMarks && selected != Wire:
 		// Tables give way to a selected message, which they would hide.
+		if p.areTablesAboutRaftView() {
+			return p.withRaftLogs(p.tables())
+		}
 		return p.tables()
 	case s.Load != nil:
 		return picture{wantedHeight: loadRows, minCardHeight: basicCardHeight, draw: p.drawLoad}

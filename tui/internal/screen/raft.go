@@ -12,6 +12,8 @@ import (
 	"conclave/explain/rafttable"
 	"conclave/explain/txntrace"
 	"conclave/repl/diagram"
+	"conclave/repl/lang"
+	"conclave/repl/result"
 	"conclave/tui/internal/canvas"
 	"conclave/tui/internal/scene"
 	"conclave/tui/internal/style"
@@ -33,11 +35,13 @@ import (
 // termInks are the colours of Raft terms, which repeat. Here they mean nothing but the term.
 var termInks = []style.Ink{style.Strong, style.Accent, style.Doubt, style.Good, style.Bad}
 
+// minRaftCardRows is the least height of the cards beside the logs. With fewer rows, the strip
+// replaces the cards.
+const minRaftCardRows = 6
+
 // raftPicture returns the replicas of one range side by side, and its messages below them.
 func (p *painter) raftPicture() picture {
 	const minArrows = 4
-	// With fewer rows, the strip replaces the cards.
-	const minCardRows = 6
 	rows := len(p.s.Raft.Table.Replicas) + rafttable.ExtraLines
 	draw := func(a canvas.Area) {
 		// One row is always left for an arrow.
@@ -45,7 +49,50 @@ func (p *painter) raftPicture() picture {
 		p.drawRaftTable(rowsFrom(a, 0, rows))
 		p.drawRPCs(rowsFrom(a, rows, a.H))
 	}
-	return picture{wantedHeight: rows + minArrows, minCardHeight: minCardRows, draw: draw}
+	return picture{wantedHeight: rows + minArrows, minCardHeight: minRaftCardRows, draw: draw}
+}
+
+// areTablesAboutRaftView reports whether the step's latest table is about the shown range: it is that
+// of LOGS or of WHY, or names a violation of one of Raft's properties.
+func (p *painter) areTablesAboutRaftView() bool {
+	if p.s.Raft == nil {
+		return false
+	}
+	name, r := p.s.Raft.Table.Range, p.s.Step.Tables[len(p.s.Step.Tables)-1]
+	switch r.Stmt.(type) {
+	case lang.Logs:
+		return true
+	case lang.Why:
+		return r.Subject == name
+	}
+	isViolation := func(a result.Anomaly) bool { return a.Source.Raft != nil && a.Source.Raft.Range == name }
+	return slices.ContainsFunc(r.Anomalies, isViolation)
+}
+
+// withRaftLogs puts the replicas' logs above the lines of a text, where they stay while it scrolls.
+// The logs may take the place of the cards, but leave the text most of the screen.
+func (p *painter) withRaftLogs(text picture) picture {
+	const headings = 2
+	table := &p.s.Raft.Table
+	height := min(headings+len(table.Replicas), p.c.H/3)
+	for _, l := range fitRaftLines(table.Lines(p.lineWidth()), height, "") {
+		text.headings = append(text.headings, newLine(raftSpans(l)...))
+	}
+	text.wantedHeight += len(text.headings)
+	text.minCardHeight = minRaftCardRows
+	return text
+}
+
+// raftSpans gives the spans of a line their inks.
+func raftSpans(l rafttable.Line) (inked spans) {
+	for i, s := range l.Spans {
+		ink := inkOf(s.Tone)
+		if term, isLogEntry := l.Terms[i]; isLogEntry {
+			ink = termInks[term%uint64(len(termInks))]
+		}
+		inked = append(inked, span{s.Text, ink})
+	}
+	return inked
 }
 
 func (p *painter) drawRaftTable(a canvas.Area) {
@@ -57,14 +104,7 @@ func (p *painter) drawRaftTable(a canvas.Area) {
 	}
 	for y, l := range fitRaftLines(table.Lines(a.W-pictureMargins), a.H, selected) {
 		drawChangeMark(a, y, l.Changed)
-		x := changeMarkWidth
-		for i, s := range l.Spans {
-			ink := inkOf(s.Tone)
-			if term, isLogEntry := l.Terms[i]; isLogEntry {
-				ink = termInks[term%uint64(len(termInks))]
-			}
-			x = a.Put(x, y, s.Text, ink)
-		}
+		raftSpans(l).put(a, changeMarkWidth, y)
 		// A replica's line begins with the node's name, which is drawn again in another ink.
 		isReplica := l.Node != ""
 		if isReplica && l.Node == selected {
@@ -79,8 +119,7 @@ func (p *painter) drawRaftTable(a canvas.Area) {
 // the replicas that are farthest from the selected one.
 func fitRaftLines(lines []rafttable.Line, h int, selected string) []rafttable.Line {
 	const headings = 2
-	const footers = rafttable.ExtraLines - headings
-	replicas := lines[headings : len(lines)-footers]
+	replicas := slices.DeleteFunc(slices.Clone(lines), func(l rafttable.Line) bool { return l.Node == "" })
 	if headings+len(replicas) <= h {
 		return lines[:min(len(lines), h)]
 	}
@@ -250,7 +289,7 @@ func (r *rpc) importance() int {
 func idleHeartbeats(t *rafttable.Table) (r rpc, ok bool) {
 	for i := range t.Replicas {
 		// A replica that has a leader gets heartbeats.
-		if f := &t.Replicas[i]; f.HasLeader && !f.CutOff && f.Term == t.Term {
+		if f := &t.Replicas[i]; f.HasLeader && !f.CutOff && f.Term == t.LeaderTerm() {
 			r.to = append(r.to, f.Node)
 		}
 	}

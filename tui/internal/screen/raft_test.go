@@ -89,7 +89,7 @@ func TestLeastImportantRaftArrowsAreHiddenFirst(t *testing.T) {
 		s.Raft.Finished[i].ID = uint64(i + 1)
 	}
 	s.Raft.Table.Leader = "n1"
-	s.Raft.Table.Replicas = []view.RaftReplica{{Node: "n2", HasLeader: true}}
+	s.Raft.Table.Replicas = []view.RaftReplica{{Node: "n1"}, {Node: "n2", HasLeader: true}}
 	byImportance := []string{
 		"Rejected", "ReadIndex", "Newer", "Older", "Lost", "Prepare", "Beat", "every",
 	}
@@ -99,10 +99,10 @@ func TestLeastImportantRaftArrowsAreHiddenFirst(t *testing.T) {
 			slices.Clone(byImportance[:h]))
 		checkRule(t, "hidden arrows", findNumber(`\+(\d)`, text), max(7-h, 0))
 	}
-	s.Raft.Table.Term = 1
+	s.Raft.Table.Replicas[0].Term = 1
 	_, ok := idleHeartbeats(&s.Raft.Table)
 	checkRule(t, "heartbeats without a follower", ok, false)
-	s.Raft.Table.Term = 0
+	s.Raft.Table.Replicas[0].Term = 0
 	s.Raft.Table.Leader = ""
 	_, ok = idleHeartbeats(&s.Raft.Table)
 	checkRule(t, "heartbeats without a leader", ok, false)
