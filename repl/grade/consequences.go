@@ -179,7 +179,11 @@ func (l *eventLog) addConsequences(sess *session.Sessions, trace []engine.TraceV
 		l.attribute(sess, &trace[i])
 	}
 	for i := range trace {
-		if e := &trace[i]; l.isConsequence(e) {
+		e := &trace[i]
+		if l.isAfterStudentsFault() {
+			l.addRaftEvents(e)
+		}
+		if l.isConsequence(e) {
 			l.addTraced(sess, e)
 		}
 	}

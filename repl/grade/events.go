@@ -82,9 +82,10 @@ type eventLog struct {
 	// setupFaults are the faults that the set-up has left, and that have not been repaired since.
 	setupFaults []string
 
-	hasMessages bool // some pattern of the rubric asks for messages
-	hasGap      bool // the trace has dropped events before they were read
-	isStale     bool // the cluster has run since the last call of update
+	hasMessages   bool // some pattern of the rubric asks for messages
+	hasRaftEvents bool // some pattern names an op of raft_events.go
+	hasGap        bool // the trace has dropped events before they were read
+	isStale       bool // the cluster has run since the last call of update
 }
 
 // request is a statement that a client has submitted.
@@ -142,6 +143,7 @@ func (l *eventLog) recordTrace(sess *session.Sessions) {
 	l.cluster = sess.Cluster()
 	trace := l.readTrace()
 	for i := range trace {
+		l.addRaftEvents(&trace[i])
 		l.addTraced(sess, &trace[i])
 	}
 }

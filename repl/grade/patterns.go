@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"conclave/engine/protocol"
 	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/result"
@@ -50,6 +51,10 @@ func (t term) holds(cell, value string) bool {
 			return err == nil && at > other
 		}
 		return err == nil && at < other
+	}
+	// A kind of message is in capitals, so a constant with other letters is a name such as AppendEntries.
+	if t.column == colMessage && value != strings.ToUpper(value) && !t.isVariable() {
+		cell = protocol.MessageName(cell)
 	}
 	isEqual := cell == value
 	if prefix, isPrefix := strings.CutSuffix(t.value, "*"); isPrefix {
@@ -180,8 +185,10 @@ func (q *query) add(p pattern, events []*event) (failure string) {
 	g := goal{isNegated: p.isNegated}
 	for _, terms := range p.alternatives {
 		seesMessages := slices.ContainsFunc(terms, term.asksForMessages)
+		seesRaftEvents := slices.ContainsFunc(terms, term.namesRaftOp)
 		for _, e := range events {
-			if isMessage := e.cells[colMessage] != ""; isMessage != seesMessages {
+			isMessage := e.cells[colMessage] != ""
+			if isMessage != seesMessages || isRaftOp(e.cells[colOp]) != seesRaftEvents {
 				continue
 			}
 			fails := func(t term) bool { return !t.isVariable() && !t.holds(e.cells[t.column], t.value) }

@@ -108,7 +108,10 @@ func (r *Rubric) start(config session.Config) (a *attempt, err error) {
 		return errors.New("no file is written during grading")
 	}
 	if len(r.patterns) > 0 || r.listsEvents {
-		a.log = &eventLog{txns: map[string]*loggedTxn{}, hasMessages: r.hasEventTerm(term.asksForMessages)}
+		a.log = &eventLog{
+			txns:        map[string]*loggedTxn{},
+			hasMessages: r.hasEventTerm(term.asksForMessages), hasRaftEvents: r.hasEventTerm(term.namesRaftOp),
+		}
 	}
 	config.Tooling.KeepsWholeHistory = true
 	a.sess, err = r.runSetup(config, a.log)

@@ -6,6 +6,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/crashpoint"
+	"conclave/engine/protocol"
 	"conclave/engine/view"
 	"conclave/repl/lang"
 	"conclave/util/text/phrase"
@@ -51,6 +52,19 @@ func vocabulary(column int, isError bool) (noun string, values []string) {
 	return "", nil
 }
 
+// otherSpellings returns the values of a column that a correction can suggest, besides its vocabulary.
+func otherSpellings(column int) (values []string) {
+	switch column {
+	case colOp:
+		return []string{opVoteRefused, opEntryDiscarded}
+	case colMessage:
+		for _, m := range protocol.RaftMessages {
+			values = append(values, m.Name)
+		}
+	}
+	return values
+}
+
 // checkVocabulary returns an error if one alternative of a pattern has a constant that no event can have.
 func checkVocabulary(terms []term) error {
 	const maxListed = 6
@@ -59,9 +73,11 @@ func checkVocabulary(terms []term) error {
 		noun, values := vocabulary(t.column, isError)
 		t.relation = "="
 		matches := func(value string) bool { return t.holds(value, t.value) }
-		if values == nil || t.isVariable() || t.value == "" || slices.ContainsFunc(values, matches) {
+		isAlwaysValid := values == nil || t.isVariable() || t.value == ""
+		if isAlwaysValid || t.namesRaftOp() || slices.ContainsFunc(values, matches) {
 			continue
 		}
+		values = append(values, otherSpellings(t.column)...)
 		advice := "--events lists the events of a script"
 		if nearest := lang.Nearest(t.value, values); nearest != "" {
 			advice = "did you mean " + lang.Quote(nearest) + "?"
