@@ -68,6 +68,30 @@ func TestLogsOfRetries(t *testing.T) {
 	}
 }
 
+// Each command prints "won" before it commits its write, unless the other has won. B's retry finds that A has.
+func TestLineOfAnotherSerialOrderIsNoLog(t *testing.T) {
+	const (
+		winA  = "A " + reads + "[0] | A " + writes + " "
+		winB  = "B " + reads + "[0] | B " + writes + " "
+		loseA = "A " + reads + "[1] "
+		loseB = "B " + reads + "[1] "
+		steps = "B " + reads + "[0] | " + winA + "| B UPDATE t SET n = 1 -> 40001 | " + loseB
+	)
+	b := newBaselines([]string{"x", "y"}, map[string]string{
+		"A,B": winA + "| " + loseB + "=> 1 won/bye bye", "B,A": winB + "| " + loseA + "=> 1 bye won/bye",
+		"A": winA + "=> 1 won/bye -", "B": winB + "=> 1 - won/bye",
+	})
+	for _, base := range b.byOrder {
+		withLines(base.samples[0])
+	}
+	for answer, isReported := range map[string]bool{"retrying/bye": false, "won/bye": true, "won/retrying/bye": true} {
+		v, err := b.judge(t.Context(), withLines(parseRun(steps+"=> 1 won/bye "+answer)))
+		if err != nil || (v != nil) != isReported {
+			t.Errorf("%s: got %q", answer, describeVerdict(v, err))
+		}
+	}
+}
+
 func TestWhatCountsAsARetry(t *testing.T) {
 	const touch = "A UPDATE t SET at = "
 	usual := parseRun("A " + reads + "[0] => 1 ok").of(0)
