@@ -41,11 +41,17 @@ func (w *write) computesFromOld(a assignment) bool {
 	return false
 }
 
-// isArithmeticAt reports whether term i is an arithmetic operator. The minus of data - 'key' is none: it removes a
-// field from JSON.
+// isArithmeticAt reports whether term i is an arithmetic operator, or appends to its operand. The minus of
+// data - 'key' is neither: it removes a field from JSON. A || counts only before a constant, since it may merge objects.
 func (ts terms) isArithmeticAt(i int) bool {
-	if ts.isAt(i, "-") && i+1 < len(ts) && ts[i+1].isConstant {
+	isBeforeConstant := i+1 < len(ts) && ts[i+1].isConstant
+	switch {
+	case ts.isAt(i, "-") && isBeforeConstant:
 		return startsWithNumber(ts[i+1].text)
+	case ts.isAt(i, "||"):
+		return isBeforeConstant && changesOperand("||", ts[i+1].text)
+	case ts.isAt(i, "concat", "concat_ws"):
+		return ts.isAt(i+1, "(")
 	}
 	return ts.isAt(i, "+", "-", "*", "/", "^")
 }

@@ -19,6 +19,7 @@ func TestRepeatedArithmetic(t *testing.T) {
 		verdict.None: {
 			set("n = n - 30 - 1"), set("n = n - fee"), set("n = n - $1 * $1"), set("n = greatest(n - 30, 0)"),
 			set("n = round(n * 1.05, 2)"), set("n = n ^ 2"), set("n = n - 0"), set("n = (SELECT n - 30)"),
+			set("s = s || ',' || 'x'"), set("s = coalesce(s, '') || ',' || $1"), set("s = concat_ws(',', s, 'x')"),
 			set("n = n - (SELECT price FROM items WHERE id = 1)"),
 			set("n = CASE WHEN n IS NOT NULL THEN n ELSE 0 END - 30"),
 			set("n = jsonb_set(n, '{k}', to_jsonb((n->>'k')::int + 1))"),
@@ -40,6 +41,7 @@ func TestRepeatedArithmetic(t *testing.T) {
 			set("n = greatest(n, now() - $1)"), set("n = COALESCE(n, -1)"), set("n = n - 'key'"), set("n = fee * 2"),
 			set("n = CASE WHEN n < now() - interval '1 hour' THEN now() ELSE n END"),
 			set("n = (SELECT sum(n * price) FROM items)"),
+			set(`doc = doc || '{"a": 1}' || jsonb_build_object('b', 2)`), set("s = first || ' ' || last"),
 			set("n = n + pending, pending = 0"), set("n = n + pending, pending = $2"),
 			set("n = n + coalesce(t.pending, 0), pending = $3"), set("n = n + pending, pending = '0.00'::numeric"),
 			set("n = n + coalesce(pending, 0)") + "; " + set("pending = NULL"),
