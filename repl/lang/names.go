@@ -214,9 +214,6 @@ func Codes() []string { return namesOf(codes, func(c ErrorCode) string { return 
 // Anomaly is a kind of anomaly that CHECK reports, and its description.
 type Anomaly struct{ Name, Summary string }
 
-// AnomalySummary returns the description of the named anomaly, or "".
-func AnomalySummary(name string) string { return anomaly.Lookup(name).Summary() }
-
 // Anomalies returns the names of the anomalies.
 func Anomalies() (names []string) {
 	return namesOf(anomaly.Kinds, func(a anomaly.Kind) string { return a.Name })
