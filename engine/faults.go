@@ -8,6 +8,7 @@ import (
 	"conclave/engine/internal/clienterr"
 	"conclave/engine/internal/fault"
 	"conclave/engine/internal/sim"
+	"conclave/engine/tooling"
 )
 
 // Kill crashes a node, such as "n1". Its memory is lost, and its unsynced disk writes are cut off
@@ -86,6 +87,17 @@ func (c *Cluster) SubmitRecover(names ...string) *Ticket {
 // not wait for them.
 func (c *Cluster) Recover(names ...string) error {
 	return c.await(c.SubmitRecover(names...))
+}
+
+// Restart describes the recovery from a node's latest crash or, if the node is down, the recovery to come.
+// It reports false if the node has never crashed, or cannot recover.
+func (t Tooling) Restart(node string) (_ tooling.Restart, exists bool) {
+	defer lock(t.cluster).Unlock()
+	n, err := schedOf(t.cluster).Node(node)
+	if err != nil || n.Restart() == nil {
+		return tooling.Restart{}, false
+	}
+	return *n.Restart(), true
 }
 
 // TornTails describes the partly written log records that recovery has truncated since the last

@@ -76,7 +76,7 @@ func TestDiagramLifelinesAlign(t *testing.T) {
 func TestCheckpointedRecordsAreNotLost(t *testing.T) {
 	s := newHarness(t, "PUT bob 10; PUT bob 11\nCHECKPOINT n1\nKILL n1\nRECOVER n1\n", 80, 24)
 	s.pressUntil("space", "memory lost").hides("✗ COMMITTED", "synced: lost")
-	s.press("space").shows("loaded checkpoint")
+	s.press("space").shows("loaded a checkpoint")
 	s = newHarness(t, "SET sync 5ms\nPUT bob 10\nAUTO OFF\nPUT bob 11\nSTEP\nKILL n1\n", 80, 24)
 	s.pressUntil("space", "memory lost").shows("✗")
 }

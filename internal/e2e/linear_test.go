@@ -54,8 +54,8 @@ func TestLinearText(t *testing.T) {
 func TestLinearTextHasTheFactsOfTheDashboard(t *testing.T) {
 	const commit = "BEGIN ON n3; PUT bob 1; PUT joe 2; "
 	for _, c := range []struct{ script, want, unwanted string }{
-		{"PUT bob 1; KILL n1; RECOVER n1", "n1 replayed 1 log record", "checkpoint"},
-		{"PUT bob 1; CHECKPOINT n1; KILL n1; RECOVER n1", "n1 loaded checkpoint, replayed 0 log records", "n2"},
+		{"PUT bob 1; KILL n1; RECOVER n1", "n1 is up: replayed 1 log record", "checkpoint"},
+		{"PUT bob 1; CHECKPOINT n1; KILL n1; RECOVER n1", "n1 is up: loaded a checkpoint, replayed 0 log records", "n2"},
 		{"PUT bob 1; KILL n1; KILL n2; RECOVER ALL", "n2 replayed 0 log records", "n3 replayed"},
 		{"SET sync 1ms; " + commit + "COMMIT; ADVANCE 1s; DIAGRAM", "n3 syncs END", "END to its log, not forced"},
 		{commit + "KILL n1 AT prepare.logged; AUTO OFF; COMMIT; STEP 6", "n1 is at prepare.logged", "prepare.received"},

@@ -31,7 +31,7 @@ type claim func(*output) error
 
 // claims has the claims of each lesson's "Try next" lines, in order.
 var claims = map[string][3]claim{
-	"hello":    {shows(`on n2 .*mia 3`), shows(`n3 down`), shows(`n3 is up 7$`)},
+	"hello":    {shows(`on n2 .*mia 3`), shows(`n3 down`), shows(`n3 is up: replayed \d+ log records? 7$`)},
 	"snapshot": {rises("commit_ts", 3), shows(`dave active`), shows(` 2 committed`)},
 	"conflict": {shows(`free .* alice`), shows(` 100 committed`), shows(`^bob T\d+ committed`)},
 	"two-phase": {

@@ -10,6 +10,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/protocol/nodename"
 	"conclave/engine/protocol/repair"
+	"conclave/engine/tooling"
 	"conclave/engine/view"
 	"conclave/explain/txnname"
 	"conclave/repl/lang"
@@ -84,6 +85,9 @@ type Result struct {
 	// to the status, and the rest below.
 	Told  []string
 	Notes []string // side notes, such as "new session alice"
+
+	// Restarts has what the nodes of a RECOVER have found in their logs. It is no part of the supported API.
+	Restarts []tooling.Restart
 
 	Precedence *schedule.Graph // SCHEDULE
 	Load       *load.Report    // lets a caller redraw the chart at another size

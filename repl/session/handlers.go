@@ -91,7 +91,7 @@ func bindings() []binding {
 
 		// Inspection.
 		onInspect((*ins).Nodes), onInspect((*ins).Txns), onInspect((*ins).Locks),
-		onInspect((*ins).Versions), onInspect((*ins).Wal), onInspect((*ins).Ranges),
+		on(handleVersions), onInspect((*ins).Wal), onInspect((*ins).Ranges),
 		onInspect((*ins).Replicas), onInspect((*ins).Messages), onInspect((*ins).Stats),
 		onInspect((*ins).Trace), onInspect((*ins).Prepared), onInspect((*ins).Status),
 		onInspect((*ins).Changes), onInspect((*ins).Check), on(handleInvariant),

@@ -42,7 +42,8 @@ func TestHeuristicOutcomes(t *testing.T) {
 		if !strings.Contains(why, c.why) || strings.Contains(why, "changed nothing") {
 			t.Errorf("%s: WHY says %q", c.run, why)
 		}
-		if notes := strings.Join(wal.Notes, " "); !strings.Contains(notes, c.wal) || c.wal == "" && notes != "" {
+		notes, _, _ := strings.Cut(strings.Join(wal.Notes, " "), "a checkpoint has replaced the log")
+		if !strings.Contains(notes, c.wal) || c.wal == "" && notes != "" {
 			t.Errorf("%s: WAL notes %q", c.run, notes)
 		}
 	}

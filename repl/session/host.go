@@ -2,6 +2,7 @@ package session
 
 import (
 	"conclave/engine"
+	"conclave/explain/txnname"
 	"conclave/repl/diagnosis"
 	"conclave/repl/lang"
 	"conclave/repl/lang/saveformat"
@@ -47,6 +48,8 @@ func (h *host) Format() saveformat.Number      { return h.format }
 func (h *host) SetAlarm()                      { h.sessions().setAlarm() }
 func (h *host) Settings() settings.Settings    { return h.sessions().effectiveSettings() }
 func (h *host) Explainer() *diagnosis.World    { return h.sessions().explainer() }
+
+func (h *host) TxnName(txn uint64) txnname.Name { return h.sessions().txnName(txn) }
 
 func (h *host) TableOf(key string) *schema.Table {
 	return h.sessions().tableOfKey(new(catalog.Txn), key)

@@ -62,12 +62,13 @@ type Node struct {
 	splitTarget      base.NodeID // the other node of a split that the directory does not list yet
 	orphans          []orphan
 	damage           logDamage
-	downReason       string  // "killed", "at decision.logged", ...
-	downPoint        string  // the crash point that downReason names, or ""
-	diskErr          error   // the I/O error of its files at the last crash, or nil
-	tornTail         string  // describes what the last recovery truncated
-	lastCheckpointTS base.TS // see LastCheckpointTS
-	crashCountdown   int     // effects left until an injected crash; 0 if none is set
+	lastCrash        *crashReport // nil if the node has never crashed
+	downReason       string       // "killed", "at decision.logged", ...
+	downPoint        string       // the crash point that downReason names, or ""
+	diskErr          error        // the I/O error of its files at the last crash, or nil
+	tornTail         string       // describes what the last recovery truncated
+	lastCheckpointTS base.TS      // see LastCheckpointTS
+	crashCountdown   int          // effects left until an injected crash; 0 if none is set
 }
 
 // stateMachine is the interface common to participants, Raft replicas and coordinators.
@@ -157,6 +158,7 @@ func (n *Node) Crash(reason string) {
 	n.downPoint = ""
 	n.Trace(effect.Crashed, base.Facts{})
 	w.Counters.Crashes++
+	n.reportCrash()
 	n.stop()
 	n.wakeDrain()
 }

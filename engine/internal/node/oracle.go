@@ -1,11 +1,15 @@
 package node
 
 import (
+	"cmp"
+	"slices"
+
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/mutant"
 	"conclave/engine/internal/oracle"
+	"conclave/engine/internal/txn"
 )
 
 // PlaceOracle puts the timestamp oracle on n. One that moves resumes above its durable bound, as it
@@ -66,4 +70,27 @@ func (w *World) KeepSnapshot(ts, before base.TS) {
 		w.Shared.Oracle.Unpin(before)
 		w.numKeptSnapshots--
 	}
+}
+
+// LowWatermark returns the timestamp below which old versions may be garbage collected (rule G1). isHeld
+// means that a snapshot is open at it. holder is that snapshot's transaction, or 0 if it has none.
+func (w *World) LowWatermark() (low base.TS, holder base.TxnID, isHeld bool) {
+	o := w.Shared.Oracle
+	snapshots, pinned, _ := o.Registered()
+	open := slices.Concat(snapshots, pinned)
+	if len(open) == 0 {
+		return o.Settled(o.Last()), 0, false
+	}
+	oldest := slices.Min(open)
+	if low = o.Settled(oldest); low < oldest {
+		return low, 0, false
+	}
+	for _, n := range w.members {
+		for _, t := range n.Coordinators() {
+			if cmp.Or(t.AsOf, t.Start) == oldest && t.Phase != txn.Ended {
+				return low, t.ID, true
+			}
+		}
+	}
+	return low, 0, true
 }

@@ -6,6 +6,7 @@ import (
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/participant"
 	"conclave/engine/internal/wal"
+	"conclave/engine/tooling"
 )
 
 // preview is the state with which a node that is down would restart. Only diagnoses read it. It is
@@ -13,6 +14,7 @@ import (
 type preview struct {
 	participants []*participant.Participant
 	decisions    []*wal.Commit
+	restart      *tooling.Restart
 }
 
 // preview replays the log of a node that is down. The result is empty if recovery would fail.
@@ -29,6 +31,10 @@ func (n *Node) preview() *preview {
 	state, err := n.readState(found)
 	if err != nil {
 		return p
+	}
+	p.restart = n.describeRestart(found, state)
+	if p.restart != nil {
+		p.restart.IsForecast = true
 	}
 	p.decisions = state.decisions
 	p.participants = state.participants

@@ -33,6 +33,8 @@ type durableState struct {
 	basic        basicTxns
 	restarts     int          // the number of START records replayed
 	splits       []*wal.Split // the splits replayed, which the range directory may lack
+	numReplayed  int          // the records after the checkpoint
+	redone       []base.TxnID // of the COMMITTED records replayed after a crash
 }
 
 // format initializes the disk of a new node with a checkpoint of its ranges and an empty WAL.
@@ -114,6 +116,9 @@ func (n *Node) Recover() error {
 			n.downReason = reasonDamaged
 		}
 		return err
+	}
+	if n.lastCrash != nil {
+		n.lastCrash.restart = n.describeRestart(found.Recovered, found.state)
 	}
 	n.install(found)
 	w.runExternal(n.restart)
@@ -245,6 +250,7 @@ func (n *Node) readState(found *wal.Recovered) (*durableState, error) {
 
 // apply replays one WAL record.
 func (s *durableState) apply(rec wal.Record) error {
+	s.countReplayed(rec)
 	if s.prepared.apply(rec) || s.basic.apply(rec) {
 		return nil
 	}

@@ -95,6 +95,9 @@ func (f *Feed) Forget() {
 // and 0 means none.
 func (f *Feed) Close() { f.source.KeepSnapshot(0, f.pinnedTS) }
 
+// PinnedTS returns the snapshot that the feed keeps from garbage collection.
+func (f *Feed) PinnedTS() uint64 { return f.pinnedTS }
+
 func (f *Feed) pin(ts uint64) {
 	if ts = max(ts, 1); ts != f.pinnedTS { // 0 would unpin; nothing commits at 1
 		f.source.KeepSnapshot(ts, f.pinnedTS)

@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/view"
+	"conclave/explain/why"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/util/text/phrase"
@@ -30,51 +31,20 @@ func (d *Driver) withoutCrashNotes(notes []string) []string {
 	return notes
 }
 
-// describeReplay returns the answer to a RECOVER of the latest step, such as "replayed 2 log
-// records". It returns "" for any other result.
-func (b *sceneBuilder) describeReplay(r *session.Result) string {
-	stmt, isRecover := r.Stmt.(lang.Recover)
-	if !isRecover || r.Error != nil {
-		return ""
+// describeReplay returns the answer to a RECOVER, such as "replayed 2 log records". It returns "" for any
+// other result.
+func describeReplay(r *session.Result) string {
+	stmt, _ := r.Stmt.(lang.Recover)
+	if isOfOneNode := !stmt.All && stmt.Others == ""; isOfOneNode && len(r.Restarts) == 1 {
+		return why.DescribeReplay(r.Restarts[0])
 	}
-	isOfOneNode := !stmt.All && stmt.Others == ""
 	var parts []string
-	for i := range b.summaries {
-		node := b.summaries[i].Node
-		n, isKnown := b.numReplayed(&b.summaries[i])
-		replayed := "replayed " + phrase.Count(n, "log record")
-		switch {
-		case !isKnown, isOfOneNode && node != stmt.Node.Name(b.c.Tooling().Names()):
-		case isOfOneNode && b.summaries[i].checkpoint > 0:
-			return "loaded checkpoint, " + replayed
-		case isOfOneNode:
-			return replayed
-		case parts == nil:
-			parts = append(parts, replayed+" on "+node)
-		default:
-			parts = append(parts, fmt.Sprint(n, " on ", node))
+	for i, restart := range r.Restarts {
+		count := fmt.Sprint(restart.NumReplayed)
+		if i == 0 {
+			count = "replayed " + phrase.Count(restart.NumReplayed, "log record")
 		}
+		parts = append(parts, count+" on "+restart.Node)
 	}
 	return strings.Join(parts, ", ")
-}
-
-// numReplayed returns how many records a node has replayed, if it has restarted exactly once in the
-// latest step. Those are the records before its new RecordStart, unless a checkpoint has since
-// dropped them.
-func (b *sceneBuilder) numReplayed(summary *nodeSummary) (n int, isKnown bool) {
-	var starts []uint64
-	for _, v := range b.traceFrom(b.driver.stepStart) {
-		isStart := v.EventKind() == engine.TraceAppend && v.RecordType() == view.RecordStart
-		if isStart && v.Node == summary.Node {
-			starts = append(starts, v.LSN)
-		}
-	}
-	if len(starts) != 1 || len(summary.Log) == 0 || summary.State == view.NodeDown {
-		return 0, false
-	}
-	first := summary.Log[0].LSN - summary.LogBefore
-	if starts[0] < first {
-		return 0, false
-	}
-	return int(starts[0] - first), true
 }

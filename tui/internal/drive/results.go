@@ -61,8 +61,9 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row scene.Resul
 	if focus.IsPartOfTxn(r.Stmt) {
 		row.Txn = r.Txn
 	}
-	if replay := b.describeReplay(r); replay != "" && isNew {
+	if replay := describeReplay(r); replay != "" && isNew {
 		row.Answer = replay
+		row.Detail = strings.Replace(row.Detail, ": "+replay, "", 1)
 		row.IsTrivial = false
 	}
 	if isPlayResult(r) || isScheduleAnalysis(r) {

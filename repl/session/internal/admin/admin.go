@@ -10,6 +10,7 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/protocol/nodename"
+	"conclave/explain/txnname"
 	"conclave/repl/lang"
 	"conclave/repl/lang/warning"
 	"conclave/repl/result"
@@ -34,6 +35,8 @@ type Host interface {
 	Settings() settings.Settings
 	// TableOf returns the SQL table to which a key belongs, or nil.
 	TableOf(key string) *schema.Table
+	// TxnName is the txnname.Namer of the sessions.
+	TxnName(txn uint64) txnname.Name
 }
 
 // Admin runs the administrative statements of one cluster. It is plain data, so it can be
@@ -84,7 +87,7 @@ func (a *Admin) Describe(r *result.Result, ticket backend.Ticket, err *result.Er
 			r.Told = []string{replicas[0].Range + " is on " + phrase.And(stmt.NodesOf(replicas))}
 		}
 	default:
-		a.describeRecovery(r)
+		a.describeRecovery(r, err)
 	}
 }
 

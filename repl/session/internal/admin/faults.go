@@ -9,7 +9,6 @@ import (
 	"conclave/engine"
 	"conclave/engine/errcode"
 	"conclave/engine/view"
-	"conclave/explain/txnname"
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
@@ -231,106 +230,6 @@ func ordinal(n int64) string {
 		}
 	}
 	return fmt.Sprintf("the %d%s ", n, suffix)
-}
-
-// Recover submits RECOVER. With ALL, one corrupt log does not keep the other nodes down.
-func (a *Admin) Recover(st lang.Recover) *engine.Ticket {
-	if !st.All {
-		return a.cluster.SubmitRecover(validOrFirstInvalid(a.namesOf(st.Nodes()), a.downNodes())...)
-	}
-	a.restarted = a.downNodes()
-	return a.cluster.SubmitRecover(a.restarted...)
-}
-
-// downNodes returns the nodes that are down, and not yet recovering.
-func (a *Admin) downNodes() (down []string) {
-	for _, n := range a.cluster.NodeViews() {
-		if n.State == view.NodeDown {
-			down = append(down, n.Node)
-		}
-	}
-	return down
-}
-
-// describeRecovery adds the state of the nodes to the result of a RECOVER or HEAL, once their
-// status inquiries have been answered or cannot be.
-func (a *Admin) describeRecovery(r *result.Result) {
-	var requested, up, absent []string
-	if st, is := r.Stmt.(lang.Recover); is && !st.All {
-		requested = a.namesOf(st.Nodes())
-	}
-	for _, n := range a.cluster.NodeViews() {
-		switch {
-		case n.State == view.NodeDown || n.State == view.NodeRecovering:
-			absent = append(absent, n.Node+" is "+n.State)
-		case slices.Contains(requested, n.Node):
-			up = append(up, n.Node)
-		}
-	}
-	switch {
-	case up != nil && len(up) == len(requested):
-		r.Told = []string{phrase.Who(up, "is", "are") + " up"}
-	case len(absent) == 0:
-		r.Told = []string{"every node is up"}
-	default:
-		r.Told = []string{phrase.And(absent)}
-	}
-	if _, heals := r.Stmt.(lang.Heal); heals {
-		r.Told[0] = "the network is healed, " + r.Told[0]
-	}
-	if doubt := a.inDoubt(r); len(doubt) > 0 {
-		r.Told[0] += "; in doubt: " + strings.Join(doubt, ", ")
-	}
-	r.Told = append(r.Told, a.cluster.TornTails()...)
-	if st, is := r.Stmt.(lang.Recover); is && st.All {
-		requested = a.restarted
-	}
-	for _, node := range requested {
-		if replay := a.describeReplay(node); replay != "" {
-			r.LinearOnly = append(r.LinearOnly, replay)
-		}
-	}
-}
-
-// describeReplay says what a node has read at its latest restart, which is the log before its latest RecordStart. It
-// returns "" if the node is down, or if a checkpoint has dropped that record.
-func (a *Admin) describeReplay(node string) string {
-	const maxRecordsSinceRestart = 200
-	summary, err := a.cluster.NodeSummary(node, engine.SummaryLimits{Records: maxRecordsSinceRestart})
-	if err != nil || summary.State == view.NodeDown {
-		return ""
-	}
-	for _, record := range slices.Backward(summary.Log) {
-		if record.Type != view.RecordStart {
-			continue
-		}
-		// The first LSN of the whole log is 1 unless there is a checkpoint.
-		first := summary.Log[0].LSN - summary.LogBefore
-		replayed := "replayed " + phrase.Count(int(record.LSN-first), "log record")
-		if first > 1 {
-			return node + " loaded checkpoint, " + replayed
-		}
-		return node + " " + replayed
-	}
-	return ""
-}
-
-// inDoubt lists the transactions that are in doubt on live nodes, each with those nodes, for a sentence of r.
-func (a *Admin) inDoubt(r *result.Result) (list []string) {
-	var txns []uint64
-	nodes := map[uint64][]string{}
-	for _, d := range a.cluster.InDoubt() { // one for each range
-		if nodes[d.Txn] == nil {
-			txns = append(txns, d.Txn)
-		}
-		if !slices.Contains(nodes[d.Txn], d.Node) {
-			nodes[d.Txn] = append(nodes[d.Txn], d.Node)
-		}
-	}
-	for _, txn := range txns {
-		list = append(list, r.Mentions.Sprintf("%s on %s", txnname.IDOf(txn), phrase.And(nodes[txn])))
-	}
-	return list
 }
 
 // Checkpoint checkpoints one node, or all live nodes.

@@ -175,3 +175,17 @@ func (r *Runner) OldestHold() (oldest Hold, found bool) {
 	}
 	return oldest, found
 }
+
+// HolderOf returns the service whose feed or stored offset pins a snapshot at ts, or "".
+func (r *Runner) HolderOf(ts uint64) string {
+	for _, c := range r.consumers {
+		if c.Feed.PinnedTS() == ts {
+			return c.Name
+		}
+	}
+	if ts != 0 && ts == r.retention.pinnedTS {
+		oldest, _ := r.oldestUnresumed(r.retention.offsets)
+		return oldest.Service
+	}
+	return ""
+}

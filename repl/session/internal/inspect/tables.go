@@ -131,7 +131,26 @@ func (in *Inspector) Wal(call *stmt.Call, st lang.Wal) *result.Error {
 	if len(views) > 0 {
 		call.Note(noteOnSites(in.Cluster))
 	}
+	call.Note(noteOnCheckpoints(in.Cluster, node))
 	return nil
+}
+
+// noteOnCheckpoints says which records checkpoints have removed from the log of a node, or of all nodes
+// for "". It returns "" if there are none.
+func noteOnCheckpoints(c *engine.Cluster, only string) string {
+	var places []string
+	for _, node := range c.NodeNames() {
+		if only != "" && node != only {
+			continue
+		}
+		if _, lsn := c.Tooling().ReplicaSummary(node, engine.SummaryLimits{}); lsn > 0 {
+			places = append(places, fmt.Sprintf("LSN %d on %s", lsn, node))
+		}
+	}
+	if places == nil {
+		return ""
+	}
+	return "a checkpoint has replaced the log up to " + phrase.And(places)
 }
 
 // noteOnSites names the site of each range, because a coordinator's records list ranges. It returns "" unless
