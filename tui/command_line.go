@@ -115,6 +115,9 @@ func (c *commandLine) run(stmts []lang.Statement) tea.Cmd {
 	if name, ok := m.lessonNamed(stmts); ok {
 		return m.startLesson(name)
 	}
+	if m.quitDialog.openForStatement(stmts) {
+		return nil
+	}
 	return m.runAtOnce(stmts)
 }
 

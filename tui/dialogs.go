@@ -1,6 +1,10 @@
 package tui
 
-import tea "charm.land/bubbletea/v2"
+import (
+	tea "charm.land/bubbletea/v2"
+
+	"conclave/repl/lang"
+)
 
 // A dialog asks for confirmation in the row of notices. The key that opened it may have been meant
 // as text: a user who types "quit" or "KILL n1" among the single keys opens a dialog with the first
@@ -11,6 +15,8 @@ import tea "charm.land/bubbletea/v2"
 type quitDialog struct {
 	m      *model
 	isOpen bool
+	// typedQuit is the QUIT statement that has opened the dialog, or nil if a key has.
+	typedQuit []lang.Statement
 }
 
 // open quits, unless that would lose work done at the prompt. It asks first then. A server that a
@@ -24,10 +30,36 @@ func (d *quitDialog) open() tea.Cmd {
 	if isWorkKept || !m.prompt.hasUnsaved {
 		return m.quit()
 	}
-	m.pause()
-	d.isOpen = true
-	m.notice = "quit without saving? y quits, esc stays. SAVE run.kv would keep this run"
+	d.ask(nil, "quit without saving? y quits, esc stays. SAVE run.kv would keep this run")
 	return nil
+}
+
+// openForStatement asks, and reports true, if a typed line is a QUIT that would lose work. After DASHBOARD, that
+// statement ends the whole program, whereas the user may only want to return to the plain prompt.
+func (d *quitDialog) openForStatement(stmts []lang.Statement) bool {
+	m := d.m
+	_, isQuit := stmts[0].Node.(lang.Quit)
+	hasWork := m.prompt.hasUnsaved || m.world.hasTxnFromREPL
+	endsREPL := isQuit && m.world.returnsToREPL && !m.isInCounterexample()
+	if !endsREPL || !hasWork || m.world.hasDataDir {
+		return false
+	}
+	d.ask(stmts, "quit without saving? y quits, esc stays. The line q returns to the prompt")
+	return true
+}
+
+func (d *quitDialog) ask(typedQuit []lang.Statement, question string) {
+	d.m.pause()
+	d.isOpen = true
+	d.typedQuit = typedQuit
+	d.m.notice = question
+}
+
+func (d *quitDialog) confirm() tea.Cmd {
+	if d.typedQuit != nil {
+		return d.m.runAtOnce(d.typedQuit)
+	}
+	return d.m.quit()
 }
 
 func (d *quitDialog) mode() mode {
@@ -39,9 +71,9 @@ func (d *quitDialog) mode() mode {
 	return mode{
 		name: "quit dialog", isOff: !d.isOpen, hidesLowerHints: true,
 		bindings: []binding{
-			{keys: "y Y ctrl+c", do: answer, cmd: m.quit, hint: "quit"},
+			{keys: "y Y ctrl+c", do: answer, cmd: d.confirm, hint: "quit"},
 			// ctrl-d is the prompt's key for quitting.
-			{keys: "ctrl+d", when: m.isEditing, do: answer, cmd: m.quit},
+			{keys: "ctrl+d", when: m.isEditing, do: answer, cmd: d.confirm},
 			{keys: "esc n", do: answer, hint: "stay"},
 			// A second q repeats the question.
 			{keys: "q", when: func() bool { return !m.isEditing() }, cmd: d.open},

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"slices"
+	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -146,6 +147,11 @@ func (p *promptLine) enter() tea.Cmd {
 			return cmd
 		}
 	}
+	// The user has typed a single key's q, as the help lists it.
+	if strings.TrimSpace(line) == "q" && !p.continuesSQL() && !p.hasPastedNewline {
+		m.editor.setText("")
+		return m.quitDialog.open()
+	}
 	return p.parseAndRun(line)
 }
 
@@ -191,6 +197,9 @@ func (p *promptLine) runEntry(entry input.Entry, line drive.Line) tea.Cmd {
 	}
 	if name, ok := m.lessonNamed(stmts); ok {
 		return m.startLesson(name)
+	}
+	if !line.IsPasted && m.quitDialog.openForStatement(stmts) {
+		return nil
 	}
 	if slices.ContainsFunc(stmts, drive.ChangesCluster) {
 		// The user may quit before the results arrive.

@@ -137,7 +137,7 @@ func TestDashboardSharesStateWithPrompt(t *testing.T) {
 	s.Typed(":alice: PUT bob 7\r").Shows("committed @2")
 	s.Typed("3KK").Shows("n3 is down").Typed("q").Expect("kv(2/3)> ").Typed("GET bob\r").
 		Expect("7")
-	s.Typed("DASHBOARD\r").Expect("interactive").Typed(":QUIT\r").Ends(0)
+	s.Typed("DASHBOARD\r").Expect("interactive").Typed(":QUIT\r").Shows("quit without saving?").Typed("y").Ends(0)
 }
 
 // nonKeyInput is terminal input other than keys: focus events, two mouse encodings, replies to
