@@ -70,10 +70,15 @@ func spellOutFor(st Stmt, names nodename.Table) string {
 
 // correctSynonym handles a statement of another system: START n1 is RECOVER n1, and SHOW LOG n1 is WAL n1.
 func correctSynonym(toks []token, names nodename.Table, err *Error) {
-	if fold(toks[0].text, "SHOW") && err.Pos == toks[1].pos {
+	isShown := fold(toks[0].text, "SHOW") && err.Pos == toks[1].pos
+	if isShown {
 		toks = toks[1:]
 	}
 	first := toks[0]
+	// The statement LOGS stages a Raft exercise, and shows nothing.
+	if isShown && fold(first.text, "LOGS") {
+		first.text = first.text[:len("LOG")]
+	}
 	if first.kind != kWord || byWord[upper(first.text)] != nil {
 		return
 	}
@@ -85,7 +90,7 @@ func correctSynonym(toks []token, names nodename.Table, err *Error) {
 		st := tryParseFor(append(wordsAt(first.pos, name), toks[1:]...), names)
 		if st != nil && spellOutFor(st, names) != "" {
 			err.Meant = spellOutFor(st, names)
-			err.Message = "unknown word " + clip(first.text) + ": use " + err.Meant
+			err.Message = "unknown word " + clip(toks[0].text) + ": use " + err.Meant
 			return
 		}
 	}

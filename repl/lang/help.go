@@ -39,7 +39,7 @@ func helpTopic(word string) string {
 	parts = append(parts, sections(word, helpOutput)...)
 	if !isPrimary {
 		parts = append(parts,
-			sections(word, helpOption, helpSynonym, helpDialect, helpRelated, helpLesson)...)
+			sections(word, helpRelated, helpOption, helpSynonym, helpDialect, helpLesson)...)
 	}
 	return strings.Join(parts, "\n\n")
 }
@@ -100,13 +100,9 @@ func Topics() []string {
 	words[slices.Index(words, "RAFT")] = "raft"         // RAFT is also the glossary term "raft"
 	words[slices.Index(words, "HISTORY")] = "history"   // and HISTORY is also a setting
 	words[slices.Index(words, "deadlock")] = "DEADLOCK" // and the setting is also an error code
-	words[slices.Index(words, "BACKUP")] = "backup"     // and BACKUP a released topic
-	words[slices.Index(words, "VOTE")] = "vote"         // as is VOTE
 	for _, r := range rows {
 		words = append(words, r.Options()...)
 	}
-	words[slices.Index(words, "STRICT")] = "strict"   // a released topic too
-	words[slices.Index(words, "TIMEOUT")] = "timeout" // as is TIMEOUT
 	words = slices.Concat(words, Lessons(), synonyms(), relatedWords(), dialectTopics())
 	for _, p := range outputPages {
 		words = append(words, p.words()...)

@@ -167,11 +167,7 @@ func describeNotRun(notRun int, isPartial bool) string {
 // adviceAfterSyntaxError is stopAdvice for a statement that did not parse. It does not offer --keep-going, because
 // the later lines may be a part of that statement, such as the body of a procedure.
 func (f Failure) adviceAfterSyntaxError(count string) []string {
-	lines := []string{count + " To go on, correct " + f.place() + "."}
-	if f.File == "-" {
-		lines = append(lines, "A file is checked before it runs, so conclave FILE runs nothing if it has a syntax error.")
-	}
-	return lines
+	return []string{count + " To go on, correct " + f.place() + "."}
 }
 
 // adviceWithoutFlag is stopAdvice for a command that has no flag --keep-going.

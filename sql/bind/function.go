@@ -154,7 +154,17 @@ func (b *binder) noFunction(name string, from *parse.Expr, have []types.Type,
 		name = strings.NewReplacer("~~*", "ILIKE", "~~", "LIKE").Replace(name)
 	}
 	return sqlerr.New(sqlerr.UndefinedFunction, "%s does not accept (%s)", name, list).At(from.Pos).
-		Advise("A cast converts a value: x::text.")
+		Advise("A cast converts a value: x::%s.", advisedCast(have))
+}
+
+// advisedCast returns the type to which to cast an argument of a call that has no overload. A function that
+// refuses text, as avg does, most likely takes numbers.
+func advisedCast(have []types.Type) string {
+	isOtherThanText := func(t types.Type) bool { return !t.Kind.IsString() }
+	if len(have) > 0 && !slices.ContainsFunc(have, isOtherThanText) {
+		return "numeric"
+	}
+	return "text"
 }
 
 // aggregate adds an aggregate call to the query, and returns an expression that reads its result.
