@@ -169,6 +169,9 @@ func (t *Text) appendSuccess(dst []byte, r *session.Result) []byte {
 			dst = t.appendDetail(dst, lang.Escape(detail))
 		}
 	}
+	if _, isSpread := r.Stmt.(lang.Spread); isSpread {
+		return t.appendDetail(dst, r.Subject+" "+commitSummary(r.Auto.CommitTS, r.Auto.Phases, r.Auto.Participants))
+	}
 	_, step := r.Stmt.(lang.Do)
 	if (r.Imported != nil || step && r.Told != nil) && r.Auto.CommitTS != 0 {
 		summary := commitSummary(r.Auto.CommitTS, r.Auto.Phases, r.Auto.Participants)

@@ -107,7 +107,8 @@ func (r *runner) emit(res *session.Result) {
 // maybeExplainTab says how to use a fix, the first time that there is one.
 func (r *runner) maybeExplainTab() {
 	hasTabKey := r.text != nil && !r.text.IsLinear && !terminal.IsPlain(r.opts.LookupEnv)
-	if r.fix != "" && !r.tabHintShown && hasTabKey {
+	isFix := r.fix != "" && r.fix != lang.Keyword(lang.Spread{}) // that is only a suggestion
+	if isFix && !r.tabHintShown && hasTabKey {
 		r.tabHintShown = true
 		r.note("on an empty line, Tab types the fix")
 	}

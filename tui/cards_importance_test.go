@@ -200,7 +200,7 @@ func TestCardSaysThatItsLogGoesOn(t *testing.T) {
 
 func TestAdviceIsWholeUnlessEssentialFactsNeedItsRows(t *testing.T) {
 	s := newHarness(t, "", 80, 24).enter("PUT kim 1; PUT tom 2")
-	s.enter("BEGIN; MSET checking 1 balance 2; COMMIT")
+	s.enter("SPLIT y").enter("BEGIN; MSET checking 1 balance 2; COMMIT")
 	s.shows("one phase: both keys", "repeat it after SPLIT", "checking; MOVE checking TO n2")
 	tally := &omissionTally{counts: map[string]int{}, examples: map[string]failedScreen{}}
 	const lectureWithLongAdvice = 66

@@ -41,8 +41,9 @@ func (m *model) playLine(line drive.Line) tea.Cmd {
 		// BACK may end in the middle of an earlier line, which must not play on.
 		m.playback.switchToLine(linePaused)
 	default:
+		_, spreads := line.Stmts[len(line.Stmts)-1].Node.(lang.Spread)
 		isSuggestedCommit := m.prompt.firstCommit.exists() && line.Text == m.prompt.firstCommit.line
-		m.lineProgress = lineProgress{pausesAtCommit: isSuggestedCommit}
+		m.lineProgress = lineProgress{pausesAtCommit: isSuggestedCommit || spreads}
 		m.playback.switchToLine(linePlaying)
 	}
 	cmd := m.submitLine(line)
@@ -150,7 +151,7 @@ func (m *model) maybePauseLine(results []session.Result) {
 		return r.Error != nil && !isOfEarlierLine
 	})
 	hasFaultFailed := m.lineProgress.pausesOnError && hasFailed
-	isAtSuggestedPause := m.lineProgress.pausesAtCommit && m.status.IsCommitPoint
+	isAtSuggestedPause := m.lineProgress.pausesAtCommit && m.status.IsCommitPoint && !m.status.PrecedesOthers
 	if hasFaultFailed || isAtSuggestedPause {
 		m.pause()
 		m.lineProgress.pausesAtCommit = false

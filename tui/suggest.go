@@ -119,6 +119,9 @@ func (p *promptLine) suggestion() (line, purpose string) {
 	if fix := p.m.scene.Step.Facts.Fix; fix != "" {
 		return fix, ""
 	}
+	if line := p.m.scene.Step.Facts.Suggestion; line != "" {
+		return line, "shows this commit with votes"
+	}
 	return p.guidedStatement()
 }
 

@@ -194,9 +194,15 @@ func (gen statementGenerator) expand(template string) string {
 	})
 }
 
+// rowsWithoutSpread omits SPREAD, which replaces the cluster that the checkers follow. Package session tests
+// it with generated runs.
+var rowsWithoutSpread = slices.DeleteFunc(slices.Clone(lang.Rows()), func(row *lang.Row) bool {
+	return row == lang.RowOf(lang.Spread{})
+})
+
 // example returns a statement of a random row of the statement table, taken from the row's example.
 func (gen statementGenerator) example() string {
-	row := pick(gen.Rand, lang.Rows()...)
+	row := pick(gen.Rand, rowsWithoutSpread...)
 	switch row.Stmt.(type) {
 	case lang.Quit: // it ends every run
 		return gen.example()

@@ -71,7 +71,7 @@ func (t *settingTracker) onResult(s *session.Sessions, res *session.Result) {
 		if res.Error == nil && slices.Contains(lang.AssignedNames(st), t.name) {
 			t.onSet(s, st, res)
 		}
-	case lang.Cluster, lang.Back:
+	case lang.Cluster, lang.Back, lang.Spread:
 		t.assign(t.read(s), locationOf(res))
 	case lang.Load:
 		t.use(t.current)

@@ -68,6 +68,9 @@ func (a After) write(w *writer) {
 
 func (a After) limits(l *limits) {
 	l.dur("the duration of AFTER", a.Delay, 0)
+	if _, isSpread := a.Then.(Spread); isSpread {
+		l.failf("AFTER cannot run SPREAD, which replaces the cluster: write it on a line of its own")
+	}
 	if msg := CheckLimits(a.Then); msg != "" {
 		l.failf("%s", msg)
 	}

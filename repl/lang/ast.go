@@ -359,6 +359,7 @@ type (
 	StepTimer  struct{} // STEP TIMER
 	StepPoint  struct{} // STEP POINT
 	BreakClear struct{} // BREAK CLEAR
+	Spread     struct{} // SPREAD
 	// Back is BACK [n|COMMIT]. N defaults to 1.
 	Back struct {
 		Commit bool

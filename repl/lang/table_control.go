@@ -95,7 +95,8 @@ var inspectRows = []Row{
 		Text:    "Lists the locks and intents on one node, or on all, with their waiters.",
 		Example: "BEGIN; LOCK bob; LOCKS n1 => ROWS 1"},
 	{Form: "VERSIONS [key]", Stmt: Versions{}, Does: Inspects,
-		Text:    "Lists the committed MVCC versions of one key, or of all keys, oldest first.",
+		Text: "Lists the committed MVCC versions of one key, or of all keys, oldest first. Under SET gc on, " +
+			"it also names the low watermark, and the transaction or service that holds it.",
 		Example: "PUT bob 1; PUT bob 2; VERSIONS bob => ROWS 2"},
 	{Form: "HISTORY [key]", Stmt: History{}, Does: Inspects,
 		Text: "Lists the reads and writes of every transaction, or those of one key, with the " +
@@ -158,7 +159,8 @@ var inspectRows = []Row{
 			"statement in any session, or the victim of a PLAY. If that statement was a read outside a " +
 			"transaction, such as a GET that checks a commit, WHY usually explains the transaction before it too. " +
 			"A key stands for the transaction that holds it or last wrote it. For a node, WHY gives its faults, " +
-			"and the transaction that is stuck there, or else its latest. A session stands for its waiting " +
+			"and the transaction that is stuck there, or else its latest. If the node is down, or has just " +
+			"restarted, WHY tells what it finds in its log. A session stands for its waiting " +
 			"statement, or else its latest transaction. WHY also takes a commit timestamp such as @2, and the name " +
 			"of a prepared transaction or a saga. For a range such as r1, it tells the last election and the repairs " +
 			"of the logs or, without a leader, who can win. A name means a session if there is one, then a node, " +
@@ -263,6 +265,14 @@ var clusterRows = []Row{
 			"INVARIANT of yours that holds on the new cluster. Those of a lesson or an exercise end, as at " +
 			"CLUSTER.",
 		Example: "PUT bob 1; RESET; GET bob => NIL"},
+	{Form: "SPREAD", Stmt: Spread{}, Does: trait.External | Unsaved,
+		Text: "Shows two-phase commit with your own keys. It runs the session again from its start, on ranges " +
+			"that put the keys of the latest one-phase commit of several keys on different nodes. If a statement " +
+			"on data would then get another value or error, nothing changes. BACK undoes SPREAD, whereas BACK " +
+			"COMMIT keeps the new ranges, and SAVE writes them in its CLUSTER line. It is refused wherever BACK or " +
+			"CLUSTER is, in AFTER, EXPLORE and a lesson, after SITES, SPLIT, MOVE, SAGA, WHEN or LOAD, and for the " +
+			"rows of a table.",
+		Example: "MSET alice 100 bob 50; SPREAD; VERSIONS bob => node=n3"},
 	{Form: "SPLIT key [ON node]", Stmt: Split{}, Does: Steps,
 		Text: "Splits a range at a key. ON places the new range, which must then be empty, on " +
 			"another node.",

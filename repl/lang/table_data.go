@@ -130,7 +130,8 @@ var faultRows = []Row{
 		Example: "KILL n3 AT vote.sent; KILL CLEAR"},
 	{Form: "RECOVER node ... | ALL", Stmt: Recover{}, Does: trait.ChangesDisk | trait.AdminOp | Steps,
 		Text: "Restarts crashed nodes. " +
-			"Each replays its write-ahead log and tries to resolve its in-doubt transactions.",
+			"Each replays its write-ahead log and tries to resolve its in-doubt transactions. The reply says " +
+			"what each has found, and WHY node explains it.",
 		Example: "KILL n3; RECOVER n3; NODES"},
 	{Form: "PARTITION n1 [n2 ...] | ...", Stmt: Partition{}, Does: Steps,
 		Text: "Partitions the network into the given groups; the nodes that are not listed form " +

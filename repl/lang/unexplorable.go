@@ -13,6 +13,9 @@ func WhyUnexplorable(st Stmt) string {
 		return "EXPLORE cannot model a placed oracle or directory; conclave fuzz --subject topology " +
 			"tests them"
 	}
+	if _, isSpread := st.(Spread); isSpread {
+		return "EXPLORE cannot run SPREAD: begin the script with CLUSTER SPLIT, or use SPLIT and MOVE"
+	}
 	if add, _ := st.(AddNode); add.Name != "" {
 		return "EXPLORE needs the names of all nodes in CLUSTER: write ADD NODE without a name, and use its number"
 	}

@@ -86,6 +86,8 @@ type Result struct {
 	Told  []string
 	Notes []string // side notes, such as "new session alice"
 
+	// Suggestion is a line that Notes propose, and that Tab types unless there is a fix. It may be "".
+	Suggestion string
 	// Restarts has what the nodes of a RECOVER have found in their logs. It is no part of the supported API.
 	Restarts []tooling.Restart
 

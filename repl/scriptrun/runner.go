@@ -105,7 +105,7 @@ func (r *Runner) before(st lang.Stmt) {
 
 func discardsCluster(st lang.Stmt) bool {
 	switch st := st.(type) {
-	case lang.Cluster, lang.Reset, lang.Back, lang.Exercise:
+	case lang.Cluster, lang.Reset, lang.Back, lang.Spread, lang.Exercise:
 		return true
 	case lang.Lesson:
 		return !syllabus.IsList(st.Name)

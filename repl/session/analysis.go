@@ -168,7 +168,11 @@ func (an analyzer) refuseUnexplorable(file string, script []lang.Statement) *Err
 	}
 	for _, st := range script {
 		if why := lang.WhyUnexplorable(st.Node); why != "" {
-			return errs.New(CodeUnsupported, "%s: %s.", verdict.Place(file, st.Pos.Line), why)
+			code := CodeUnsupported
+			if _, isSpread := st.Node.(lang.Spread); isSpread { // as wherever else it is refused
+				code = errcode.Limit
+			}
+			return errs.New(code, "%s: %s.", verdict.Place(file, st.Pos.Line), why)
 		}
 	}
 	return nil

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 
@@ -42,7 +43,12 @@ func handleBack(s *Sessions, call *callState, st lang.Back) *Error {
 	if len(failures) > 0 {
 		s.snapshots = snapshots{}
 	}
-	rebuilt, err := s.rebuild(s.journal.Before(first))
+	log := s.journal.Before(first)
+	// After SPREAD, a user goes back to the commit in order to run it again on the new ranges.
+	if !st.Commit {
+		log.Spread = s.journal.SpreadBefore(first)
+	}
+	rebuilt, err := s.rebuild(log)
 	if err != nil {
 		return err
 	}
@@ -72,7 +78,13 @@ func (s *Sessions) replayFromStart(log journal.Journal) (*Sessions, *Error) {
 	if err != nil {
 		return nil, errs.From(err)
 	}
-	if err := rebuilt.startFrom(log.Base); err != nil {
+	base := log.Base
+	if log.Spread != nil { // it may change the first cluster
+		base = cmp.Or(base, new(rebuilt.declared()))
+		rebuilt.journal = log
+		rebuilt.runningEntry = -1
+	}
+	if err := rebuilt.startFrom(base); err != nil {
 		return nil, errs.From(err)
 	}
 	return rebuilt, rebuilt.replayAfter(snapshot{}, log, s)
@@ -86,9 +98,13 @@ func (s *Sessions) replayAfter(from snapshot, log journal.Journal, caller *Sessi
 	s.journal, s.replaying = log, true
 	isLast, outdated := log.LastPerSession(from.entries), map[string]bool{}
 	maps.Copy(outdated, from.outdatedSessions)
+	emit := func(*Result) {}
+	if observe := caller.observeReplay; observe != nil {
+		emit = func(r *Result) { observe(s, r) }
+	}
 	for i := from.entries; i < log.Len() && !caller.cancelled(); i++ {
 		traits := log.Traits(i)
-		s.replayEntry(i, isLast[i])
+		s.replayEntry(i, isLast[i], emit)
 		switch {
 		// The entry belongs to no session, or leaves its session's last result in place.
 		case traits.Has(journal.Steered | journal.KeepsLast):
@@ -114,7 +130,7 @@ func (s *Sessions) replayAfter(from snapshot, log journal.Journal, caller *Sessi
 
 // replayEntry replays entry i. A read-only statement runs only if its result is the last of its
 // session. A statement that touches files never runs: its recorded result is used.
-func (s *Sessions) replayEntry(i int, last bool) {
+func (s *Sessions) replayEntry(i int, last bool, emit func(*Result)) {
 	traits := s.journal.Traits(i)
 	e := s.journal.Entry(i)
 	s.runningEntry, s.interrupt.stopPoll = i, e.FirstPoll
@@ -124,7 +140,7 @@ func (s *Sessions) replayEntry(i int, last bool) {
 	// A user interface ran this AUTO, STEP or RUN. StopAt repeats the user's interruptions.
 	case traits.Has(journal.Steered):
 		s.cluster.StopAt(e.EventStops()...)
-		s.steer(e.Statement.Node, func(*Result) {})
+		s.steer(e.Statement.Node, emit)
 		return
 	case traits.Has(journal.External):
 		c, _ := s.clients.resolve(e.Original().Session)
@@ -150,7 +166,7 @@ func (s *Sessions) replayEntry(i int, last bool) {
 	if s.cluster != nil {
 		s.cluster.StopAt(e.EventStops()...)
 	}
-	s.run(e.Original(), e.At, func(*Result) {})
+	s.run(e.Original(), e.At, emit)
 }
 
 // replaceState takes over the state of rebuilt.

@@ -167,6 +167,9 @@ func (s *Sessions) endBackground() []string {
 // isReadOnly reports whether a statement runs no events. No background work may run after such a
 // statement, because a replay skips it and would then miss that work.
 func isReadOnly(st lang.Stmt) bool {
-	_, back := st.(lang.Back)
-	return back || journal.TraitsOf(st).Has(journal.ReadOnly)
+	switch st.(type) {
+	case lang.Back, lang.Spread:
+		return true
+	}
+	return journal.TraitsOf(st).Has(journal.ReadOnly)
 }

@@ -38,6 +38,7 @@ func (t Tooling) Names() nodename.Table { return t.sessions.names() }
 
 // startCluster replaces the cluster by a new one with the current settings.
 func (s *Sessions) startCluster(topology settings.Topology) error {
+	topology = s.journal.TopologyAt(s.runningEntry, topology)
 	create := engine.New
 	switch {
 	case topology.Sites != nil && s.dir != nil:

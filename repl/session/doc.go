@@ -113,7 +113,8 @@ package session
 // BACK replays the journal in new sessions, up to the first undone statement, and takes over their
 // state. In a long run it starts from a snapshot (snapshots.go). SAVE replays the journal as a
 // script, and writes each statement with its result. Both rely on determinism: the same statements,
-// imported rows and points of interruption give the same cluster.
+// imported rows and points of interruption give the same cluster. SPREAD replays the journal on other
+// ranges (spread.go).
 //
 // # Retention
 //

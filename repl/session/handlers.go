@@ -69,7 +69,7 @@ func bindings() []binding {
 		onJobs((*run).ListSagas), onJobs((*run).ListServices),
 
 		// The cluster and its settings.
-		on(handleCluster), on(handleReset), on(handleSet), on(handleShow), on(handleLatency),
+		on(handleCluster), on(handleReset), on(handleSpread), on(handleSet), on(handleShow), on(handleLatency),
 		onAdmin((*adm).Split), onAdmin((*adm).Checkpoint),
 		onAdminOp((*adm).Lead), onAdminOp((*adm).Move), onAdmin((*adm).Logs),
 		on(handleAddNode), onAdminOp((*adm).Rebalance), onAdminOp((*adm).RemoveNode),

@@ -18,7 +18,7 @@ func TestFirstOnePhaseCommitOfSeveralKeysHasAHint(t *testing.T) {
 		{"PUT ann 1", ""},
 		{"PUT bob 1; PUT joe 1", ""},
 		{"PUT Bob 10; PUT Joe 2", "one phase: both keys are on n1, because capitals sort before " +
-			"lower case; for two phases, repeat it after SPLIT Joe; MOVE Joe TO n2"},
+			"lower case; SPREAD puts them on different nodes, to show two phases"},
 		{"PUT Bob 10; PUT Joe 2", ""},
 	} {
 		var last Result

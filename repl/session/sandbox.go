@@ -125,6 +125,9 @@ func checkSandbox(st lang.Stmt, setupInvariants []lang.Invariant) *Error {
 	what := lang.Keyword(st)
 	switch st := st.(type) {
 	case lang.Reset, lang.Cluster, lang.Back, lang.Lesson, lang.Exercise, lang.ExerciseOff:
+	case lang.Spread:
+		return errs.New(errcode.Limit, "SPREAD is refused in a submission: the tasks need its whole history.").
+			Advise("SPLIT and MOVE put keys on different nodes.")
 	case lang.Set:
 		if st.Name == "without" {
 			return errs.New(errcode.Limit, "SET without is refused in a submission: only the set-up chooses the rules.")

@@ -43,6 +43,8 @@ type Sessions struct {
 	snapshots    snapshots
 	expectsBack  bool
 	sourcedAhead int // the statements that the files being sourced have yet to run
+	// observeReplay, if not nil, receives the results of the replays that these sessions start.
+	observeReplay func(replay *Sessions, r *Result)
 	// numReplayedEvents is the sum of eventsOfRun over all replays.
 	numReplayedEvents uint64
 	// generation counts how often CLUSTER, RESET or BACK has replaced state. Pointers into an
@@ -109,6 +111,9 @@ type state struct {
 	startCounters engine.Counters // the cluster's counters when that statement started
 	replaying     bool            // no journaling, file output or PAUSE during a replay
 
+	// spreadObstacle is the keyword of a statement on this cluster that SPREAD cannot follow, or "".
+	spreadObstacle string
+
 	eventsOfEarlierClusters uint64 // see eventsOfRun
 }
 
@@ -170,6 +175,7 @@ func (s *Sessions) open(store Store) {
 	s.turnState = turnState{jobs: background.NewRunner(store, s.cluster, s.catalog)}
 	s.play = playState{}
 	s.incomplete = nil
+	s.spreadObstacle = ""
 	s.violations = violations{}
 	s.clients.current = s.clients.add(mainSession)
 	s.stateReplaced()

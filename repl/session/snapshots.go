@@ -19,10 +19,12 @@ import (
 //	journal   ├───────────────────────────────●───────────●───●──┤
 //	                                       snapshots             BACK
 type snapshots struct {
-	tape  *rewind.Tape
-	root  *state        // what tape tracks: the latest snapshot's state, without its journal
-	base  *journal.Base // of the journal that the snapshots belong to
-	taken []snapshot
+	tape *rewind.Tape
+	root *state // what tape tracks: the latest snapshot's state, without its journal
+	// base and spread are those of the journal that the snapshots belong to.
+	base   *journal.Base
+	spread *journal.Spread
+	taken  []snapshot
 }
 
 // snapshot is the state after a prefix of the journal.
@@ -81,7 +83,7 @@ func (s *Sessions) canSnapshot() bool {
 	case log.Len() == 0, log.Len() > maxSnapshotEntries:
 		return false
 	}
-	if s.snapshots.base != log.Base {
+	if !s.snapshots.startsLike(log) {
 		s.snapshots = snapshots{}
 	}
 	// Unsteer may still remove an entry that only steps events.
@@ -132,6 +134,11 @@ func (s *Sessions) takeSnapshot() {
 	s.snapshots.take(s, s.journal.Len(), outdated)
 }
 
+// startsLike reports whether log starts on the same clusters as the journal of the snapshots.
+func (ss *snapshots) startsLike(log *journal.Journal) bool {
+	return ss.base == log.Base && ss.spread == log.Spread
+}
+
 // latestPrefixOf returns the latest snapshot of a prefix of log, or else the zero snapshot.
 func (ss *snapshots) latestPrefixOf(log *journal.Journal) snapshot {
 	for _, snap := range slices.Backward(ss.taken) {
@@ -170,6 +177,7 @@ func (ss *snapshots) take(s *Sessions, entries int, outdated map[string]bool) {
 		c.shareLast() // the last result is in a pooled call, which is reused outside the snapshot
 	}
 	ss.base = s.journal.Base
+	ss.spread = s.journal.Spread
 	id := s.journal.ID(entries - 1)
 	ss.taken = append(ss.taken, snapshot{entries, id, s.eventsOfRun(), ss.capture(s), maps.Clone(outdated)})
 }
@@ -191,7 +199,7 @@ func (ss *snapshots) capture(s *Sessions) *rewind.Step {
 // latestFor returns the index of the latest snapshot from which log can be replayed, or -1.
 func (ss *snapshots) latestFor(log *journal.Journal) int {
 	for i, snap := range slices.Backward(ss.taken) {
-		if log.Base != ss.base || log.ID(snap.entries-1) != snap.id {
+		if !ss.startsLike(log) || log.ID(snap.entries-1) != snap.id {
 			continue
 		}
 		// A snapshot is usable only if the later entries replace every outdated last result in it.

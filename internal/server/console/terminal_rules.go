@@ -64,6 +64,7 @@ var alternatives = map[string]string{
 	"LESSON": useLocalLesson, "EXERCISE": useLocalLesson, "SCORE": useLocalLesson,
 	"BACK":      "Other terminals have seen the past. ROLLBACK undoes a transaction that is still open.",
 	"CLUSTER":   "Give conclave serve flags such as --nodes and --replicas.",
+	"SPREAD":    "Other terminals have seen the past. SPLIT and MOVE put keys on different nodes.",
 	"DASHBOARD": "Start the server with conclave serve --dash.",
 	"SOURCE":    "To run a file's statements, use conclave connect < FILE.",
 	"BACKUP":    "Without a name, it writes to the server's folder of --backups.",

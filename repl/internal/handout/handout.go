@@ -92,7 +92,7 @@ func (w *recorder) beforeStatement() {
 func (w *recorder) record(r *session.Result) {
 	row, isLock := lang.RowOf(r.Stmt), false
 	switch r.Stmt.(type) {
-	case lang.Back:
+	case lang.Back, lang.Spread:
 		if r.Error == nil {
 			isUndone := func(s txnStatement) bool { return s.entry >= w.sess.Entered() }
 			w.cluster, w.stmts = w.sess.Cluster(), slices.DeleteFunc(w.stmts, isUndone)

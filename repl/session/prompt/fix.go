@@ -7,7 +7,7 @@ import (
 	"conclave/repl/result"
 )
 
-// FixAfter returns the fix that Tab types on an empty line after the result r, or "". previous is the one
+// FixAfter returns the fix or the suggestion that Tab types on an empty line after the result r, or "". previous is the one
 // that it typed before r. A fix stays while the user only inspects the cluster.
 func FixAfter(previous string, r *result.Result) string {
 	isTyped := r.File == "-" && r.By == ""
@@ -18,6 +18,7 @@ func FixAfter(previous string, r *result.Result) string {
 	for _, w := range r.Warnings {
 		fix = cmp.Or(w.Fix, fix)
 	}
+	fix = cmp.Or(fix, r.Suggestion)
 	changesNothing := lang.RowOf(r.Stmt).Does.Has(lang.Inspects)
 	switch r.Stmt.(type) {
 	// After USE, the fix would run in another session. A line that does not parse may be a missing write, or

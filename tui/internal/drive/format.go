@@ -196,7 +196,7 @@ func describeResult(r *session.Result) (text string, status scene.Status) {
 		return "ended", scene.Neutral
 	case r.Rows != nil:
 		return phrase.Count(len(r.Rows.Rows), "row"), scene.Neutral
-	case r.Auto.CommitTS != 0:
+	case r.Auto.CommitTS != 0 && !isA[lang.Spread](r.Stmt):
 		// The statement is an autocommit write.
 		return "committed " + timestamp.Format(r.Auto.CommitTS), scene.Succeeded
 	case r.Begun != nil:

@@ -41,9 +41,11 @@ type Status struct {
 	// CanGoBack means that steps can be undone. They cannot if the cluster stores its data in a
 	// folder, for example.
 	CanGoBack bool
-	HasCommit bool   // a commit has been typed on this cluster
-	IsRevisit bool   // the user has gone back into a commit, and has changed nothing since
-	Warning   string // what a change would undo during a revisit, or ""
+	HasCommit bool // a commit has been typed on this cluster
+	IsRevisit bool // the user has gone back into a commit, and has changed nothing since
+	// PrecedesOthers means that SPREAD plays a commit after which the user has run other statements.
+	PrecedesOthers bool
+	Warning        string // what a change would undo during a revisit, or ""
 
 	IsInSchedule    bool // a PLAY is in flight
 	FollowsSchedule bool // this stop comes just after a PLAY, and Stepper.Back leads into it
@@ -88,7 +90,7 @@ func ChangesCluster(st lang.Statement) bool {
 // cannot run in the middle of another statement.
 func NeedsIdleCluster(st lang.Statement) bool {
 	switch st.Node.(type) {
-	case lang.Load, lang.Source:
+	case lang.Load, lang.Source, lang.Spread:
 		return true
 	}
 	return lang.RowOf(st.Node).Does.Has(lang.Renews)

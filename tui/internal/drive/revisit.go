@@ -35,6 +35,9 @@ type revisitState struct {
 	// numChanges counts the typed changes other than faults. A warning says how many are lost with
 	// the present.
 	numChanges int
+	// followsSpread means that SPREAD has begun the revisit. hasLaterStatements means that the commit
+	// was not the last statement before that SPREAD.
+	followsSpread, hasLaterStatements bool
 }
 
 func (s *state) isRevisiting() bool { return s.revisit.present != nil }
@@ -95,6 +98,8 @@ func (r *revisitState) trackLatestCommit(c *engine.Cluster, stmt *activeStmt, st
 // noteChange records a typed statement that changes the cluster. active is the statement in flight,
 // or nil.
 func (r *revisitState) noteChange(st lang.Statement, active *activeStmt) {
+	r.followsSpread = false
+	r.hasLaterStatements = false
 	if !IsFault(st) {
 		r.numChanges++
 	}

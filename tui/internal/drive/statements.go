@@ -40,6 +40,9 @@ func isRebalanceOrRemoveNode(st lang.Stmt) bool {
 	return isA[lang.RemoveNode](st) || isA[lang.Rebalance](st)
 }
 
+// replaysRun reports whether st rebuilds the cluster from the statements that have run.
+func replaysRun(st lang.Stmt) bool { return isA[lang.Back](st) || isA[lang.Spread](st) }
+
 func replacesCluster(st lang.Stmt) bool { return hasTrait(st, lang.Renews) }
 
 // minMaxKeys returns the smallest and the largest key that statements name. It returns "" if they

@@ -169,6 +169,7 @@ func (p Player) Status() (s Status) {
 	s.HasCommit = d.hasTypedCommit()
 	s.IsRevisit = d.isRevisiting()
 	if s.IsRevisit {
+		s.PrecedesOthers = d.revisit.hasLaterStatements
 		// A change drops the present, and with it the statements that were typed after the
 		// revisited commit.
 		if later := d.revisit.numLaterChanges(); later > 0 {

@@ -178,7 +178,7 @@ func appendResult(results []*session.Result, r *session.Result) []*session.Resul
 }
 
 func isBackOrNewCluster(r *session.Result) bool {
-	return r.Error == nil && (isA[lang.Back](r.Stmt) || replacesCluster(r.Stmt))
+	return r.Error == nil && (replaysRun(r.Stmt) || replacesCluster(r.Stmt))
 }
 
 // rewordBusy rewrites the error of a statement whose session is busy with one that the user has
@@ -214,7 +214,7 @@ func (d *Driver) markIntervention(r *session.Result) {
 // isTableResult reports whether a result has more to show than fits beside its statement.
 func isTableResult(r *session.Result) bool {
 	switch r.Stmt.(type) {
-	case lang.Step, lang.StepTimer, lang.StepPoint, lang.Run, lang.Advance, lang.Back:
+	case lang.Step, lang.StepTimer, lang.StepPoint, lang.Run, lang.Advance, lang.Back, lang.Spread:
 		// The picture shows their effect.
 		return false
 	case lang.Recover:

@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -45,6 +46,7 @@ func (d *Driver) trackWarnings(r *session.Result) {
 		d.warnings.failures.track(r)
 	}
 	d.fix = prompt.FixAfter(d.fix, r)
+	d.suggestion = cmp.Or(r.Suggestion, d.suggestion)
 }
 
 // inheritWarnings adds to a resumed result the warnings that came with its wait, which has no row.
@@ -125,7 +127,11 @@ func (b *sceneBuilder) addWarnings(s *scene.Scene) {
 	}
 	facts := &s.Step.Facts
 	facts.Warnings = list
-	facts.Fix = lang.Escape(d.fix)
+	if d.fix == d.suggestion {
+		facts.Suggestion = d.fix
+	} else {
+		facts.Fix = lang.Escape(d.fix)
+	}
 	if hasScriptEnded := d.Ended() || d.failed != nil; hasScriptEnded && !d.intervened {
 		facts.Hint = lang.Escape(d.sess.Tooling().PlacementHint())
 		facts.AdvisedCluster = lang.Escape(d.sess.Tooling().AdvisedCluster())

@@ -72,6 +72,8 @@ type Facts struct {
 
 	Warnings []string // of the latest line or step
 	Fix      string   // the line that corrects the latest mistake, or ""
+	// Suggestion is the line that the latest notice proposes, or "". It corrects no mistake.
+	Suggestion string
 	// Hint says how the script, which has ended or stopped, can commit on several nodes. It is usually "".
 	Hint string
 	// AdvisedCluster is the statement with which Hint or StopAdvice ends, if it is about that.

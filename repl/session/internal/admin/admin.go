@@ -35,6 +35,8 @@ type Host interface {
 	Settings() settings.Settings
 	// TableOf returns the SQL table to which a key belongs, or nil.
 	TableOf(key string) *schema.Table
+	// CanSpread reports whether SPREAD can repeat the run, as far as that is known without a trial.
+	CanSpread() bool
 	// TxnName is the txnname.Namer of the sessions.
 	TxnName(txn uint64) txnname.Name
 }

@@ -8,6 +8,7 @@ import (
 	"conclave/engine"
 	"conclave/engine/crashpoint"
 	"conclave/engine/protocol"
+	"conclave/engine/view"
 	"conclave/explain/txnname"
 	"conclave/repl/lang/warning"
 	"conclave/repl/result"
@@ -117,13 +118,20 @@ func (a *Admin) explainOnePhase(t warning.Trigger, r *result.Result) warning.Mis
 // written keys.
 const maxCountedKeys = 32
 
-// writtenKeys returns the keys that a one-phase COMMIT has written.
-func (a *Admin) writtenKeys(r *result.Result) (keys []string) {
+// writtenKeys returns the keys that a COMMIT has just written.
+func (a *Admin) writtenKeys(r *result.Result) []string {
+	return a.KeysOf(view.Commit{CommitTS: r.CommitTS, Participants: r.Participants})
+}
+
+// KeysOf returns the keys that a commit has just written, up to maxCountedKeys for each participant.
+func (a *Admin) KeysOf(commit view.Commit) (keys []string) {
 	limits := engine.SummaryLimits{Keys: maxCountedKeys, Versions: 1}
-	card, _ := a.cluster.NodeSummary(r.Participants[0].Node, limits)
-	for _, k := range card.Keys {
-		if len(k.Versions) > 0 && k.Versions[0].CommitTS == r.CommitTS {
-			keys = append(keys, k.Key)
+	for _, p := range commit.Participants {
+		card, _ := a.cluster.NodeSummary(p.Node, limits)
+		for _, k := range card.Keys {
+			if len(k.Versions) > 0 && k.Versions[0].CommitTS == commit.CommitTS {
+				keys = append(keys, k.Key)
+			}
 		}
 	}
 	return keys
@@ -148,7 +156,7 @@ func describeKeys(keys []string, r *result.Result) string {
 const maxHintChecks = 50
 
 // placementHint explains the first interactive one-phase commit of several keys, and says how to
-// get two phases. It returns nil for every other commit.
+// get two phases. If SPREAD can do that, it becomes the suggestion of r. It returns nil for every other commit.
 func (a *Admin) placementHint(r *result.Result) []string {
 	if a.hintChecks >= maxHintChecks || !strings.HasPrefix(r.File, stmt.Interactive) {
 		return nil
@@ -164,7 +172,11 @@ func (a *Admin) placementHint(r *result.Result) []string {
 	if slices.ContainsFunc(keys, func(k string) bool { return k[0] >= 'A' && k[0] <= 'Z' }) {
 		why += ", because capitals sort before lower case"
 	}
-	// This is no fix: the commit was no mistake, and Tab may have another line to type.
+	isOfTable := func(key string) bool { return a.Host.TableOf(key) != nil }
+	if a.Host.CanSpread() && !slices.ContainsFunc(keys, isOfTable) {
+		r.Suggestion = "SPREAD"
+		return []string{why, "SPREAD puts them on different nodes, to show " + phases}
+	}
 	return []string{why, "for " + phases + ", repeat it after " + a.remedyForOnePhase(keys, r.Participants[0].Node)}
 }
 

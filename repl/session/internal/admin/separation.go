@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"conclave/engine/view"
 	"conclave/repl/lang"
 	"conclave/repl/session/internal/stmt"
 	"conclave/sql/parse"
@@ -74,6 +75,27 @@ func (a *Admin) remedyForOnePhase(keys []string, holder string) string {
 		statements = append(statements, lead)
 	}
 	return strings.Join(statements, "; ")
+}
+
+// AdviseOnOnePhase returns a sentence on how to get a vote without SPREAD, for the latest one-phase commit of
+// several keys in the trace.
+func (a *Admin) AdviseOnOnePhase() string {
+	for _, v := range slices.Backward(a.cluster.Trace(0)) {
+		if v.MessageType() != view.MsgOnePhase || v.Payload.NumWrites < 2 {
+			continue
+		}
+		var keys []string
+		for _, w := range view.Items(v.Payload.Writes) {
+			keys = append(keys, w.Key)
+		}
+		ranges := a.cluster.RangeViews()
+		first, last := view.RangeOf(ranges, slices.Min(keys)), view.RangeOf(ranges, slices.Max(keys))
+		if first != last {
+			return "The keys are in different ranges by now, so repeat the transaction."
+		}
+		return "For a vote, repeat the transaction after " + a.remedyForOnePhase(keys, first.Node)
+	}
+	return "SPLIT and MOVE put keys on different nodes."
 }
 
 // tableSplit returns the ALTER TABLE that divides the rows among keys, or "" unless there are two of one table.

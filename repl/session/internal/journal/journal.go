@@ -26,8 +26,9 @@ type Journal struct {
 	count     int
 	templates []*template // one for each page
 	shared    *shared
-	Base      *Base // the starting state; nil is the state at start-up
-	Dropped   bool  // the limit was reached: the journal is empty and stays so
+	Base      *Base   // the starting state; nil is the state at start-up
+	Spread    *Spread // the latest SPREAD that is in effect, or nil
+	Dropped   bool    // the limit was reached: the journal is empty and stays so
 }
 
 // pageEntries is the number of entries in a page. They share one template.

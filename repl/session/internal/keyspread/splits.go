@@ -6,6 +6,16 @@ import (
 	"strconv"
 )
 
+// Divide returns the keys of CLUSTER SPLIT that put keys on as many of numNodes nodes as possible. If nodes are
+// left, the keys also divide the other groups, the first ones first. All lists of keys must be sorted.
+func Divide(keys []string, others [][]string, numNodes int) []string {
+	var neighbours [][]string
+	for i := range len(keys) - 1 {
+		neighbours = append(neighbours, keys[i:i+2])
+	}
+	return splitKeys(slices.Concat(neighbours, others), numNodes, Faults{})
+}
+
 // splitKeys returns the keys of CLUSTER SPLIT under which groups[0], and as many other groups as possible, span
 // several of numNodes nodes. A group has the sorted keys of one commit. It returns nil if there are no such keys.
 //

@@ -8,7 +8,7 @@
 //	CLUSTER SPLIT alice bob                alice   bob
 //
 // The sessions report a script's statements and transactions to a Tracker, which returns the line as
-// an Advice. splits.go computes the split keys.
+// an Advice. splits.go computes the split keys, also for SPREAD.
 package keyspread
 
 import (
@@ -112,7 +112,7 @@ func choosesPlacement(st lang.Stmt) bool {
 	switch st := st.(type) {
 	case lang.Cluster:
 		return st.Split != nil || st.Sites != nil || st.HasRanges
-	case lang.Split, lang.Move, lang.Lead, lang.Rebalance, lang.AddNode, lang.RemoveNode:
+	case lang.Spread, lang.Split, lang.Move, lang.Lead, lang.Rebalance, lang.AddNode, lang.RemoveNode:
 		return true
 	}
 	tree := lang.TreeOf(st)

@@ -1,0 +1,150 @@
+package session
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"conclave/engine/errcode"
+	"conclave/engine/view"
+	"conclave/repl/lang"
+	"conclave/repl/session/internal/errs"
+	"conclave/repl/session/internal/journal"
+	"conclave/repl/session/internal/keyspread"
+	"conclave/sql/catalog"
+	"conclave/util/text/phrase"
+)
+
+// SPREAD gives the user the run that would have followed the right CLUSTER ... SPLIT:
+//
+//  1. It replays the journal as it is, to find the latest one-phase commit of several keys.
+//  2. It replays the journal again, on ranges that divide those keys (journal.Spread).
+//  3. If each statement on data has got the same answer in both replays, it takes over the second one.
+
+// handleSpread runs SPREAD. If it fails, nothing changes.
+func handleSpread(s *Sessions, call *callState, _ lang.Spread) *Error {
+	if call.Place.IsLesson {
+		return s.refuseSpread("a lesson keeps its own ranges")
+	}
+	if reason := s.whyNoSpread(); reason != "" {
+		return s.refuseSpread(reason)
+	}
+	original, err := s.runTrial(s.journal)
+	if err != nil {
+		return err
+	}
+	commit, groups := original.latestOnePhase()
+	if commit == nil {
+		return errs.New(errcode.Limit, "no commit of several keys has taken one phase on this cluster.").
+			Advise("Commit two keys first, as in BEGIN; PUT alice 100; PUT bob 50; COMMIT.")
+	}
+	if slices.ContainsFunc(commit.keys, s.isTableKey) {
+		return s.refuseSpread("it does not divide the rows of a table")
+	}
+	log := s.journal
+	log.Spread = &journal.Spread{
+		EntryID: call.entryID, CommitID: commit.entryID, ClusterID: s.origin.entryID, Earlier: log.Spread,
+		Splits: keyspread.Divide(commit.keys, groups, s.origin.Topology.Nodes),
+	}
+	spread, err := s.runTrial(log)
+	if err != nil {
+		return err
+	}
+	if difference := original.describeDifference(spread); difference != "" {
+		return errs.New(CodeUnsupported, "SPREAD has changed nothing, because on the new ranges %s.", difference).
+			Advise("%s", s.admin.AdviseOnOnePhase())
+	}
+	repeated := spread.answers[commit.session][commit.position]
+	if len(repeated.commit.Participants) < 2 {
+		return s.refuseSpread("the keys would stay in one range")
+	}
+	openErrors, _ := s.clients.splitOpenErrors(s.journal.Len())
+	s.replaceState(spread.sessions)
+	for _, c := range s.clients.all {
+		c.openErrors = openErrors[c.Name]
+	}
+	call.Tell(describeSpread(s.cluster.RangeViews(), commit.keys)...)
+	call.Result.Subject = repeated.txn
+	call.Result.Auto = repeated.commit
+	return nil
+}
+
+// whyNoSpread returns why the run cannot be repeated on other ranges, or "" if it can.
+func (s *Sessions) whyNoSpread() string {
+	switch {
+	case s.dir != nil:
+		return "what is committed in a data folder cannot run again"
+	case s.journal.Dropped:
+		return "it needs the journal, which is off or was full"
+	case s.script.sandboxed || s.practiceAt(-1) != nil:
+		return "an exercise keeps its own ranges"
+	case s.origin.Own != nil:
+		return "a lesson has made this cluster"
+	case s.origin.Topology.Sites != nil:
+		return "SITES has placed the keys"
+	case s.origin.Topology.Nodes < 2:
+		return "the cluster has started with one node"
+	case s.enlisted.hasEnlisted:
+		return "the run has used ENLIST"
+	case s.spreadObstacle != "":
+		return "the run has used " + s.spreadObstacle
+	}
+	return ""
+}
+
+func (s *Sessions) refuseSpread(reason string) *Error {
+	return errs.New(errcode.Limit, "SPREAD is refused, because %s.", reason).Advise("%s", s.admin.AdviseOnOnePhase())
+}
+
+// trackSpreadObstacle notes a statement that has succeeded, if SPREAD cannot follow it. Such a statement
+// places keys itself, or starts transactions whose answers a replay does not report.
+func (s *Sessions) trackSpreadObstacle(st lang.Stmt) {
+	switch st.(type) {
+	case lang.Split, lang.Move, lang.Saga, lang.When, lang.Load:
+		s.spreadObstacle = lang.Keyword(st)
+	}
+}
+
+func (s *Sessions) isTableKey(key string) bool { return s.tableOfKey(new(catalog.Txn), key) != nil }
+
+// describeSpread returns a sentence on the nodes of the first keys, and one on the ranges.
+func describeSpread(ranges []view.Range, keys []string) []string {
+	const maxNamed, maxKeyWidth = 3, 20
+	name := func(key string) string { return phrase.Cut(lang.Quote(key), maxKeyWidth) }
+	var places, spans []string
+	for _, key := range keys[:min(len(keys), maxNamed)] {
+		places = append(places, name(key)+" on "+view.RangeOf(ranges, key).Node)
+	}
+	if len(keys) > maxNamed {
+		places = append(places, phrase.Count(len(keys)-maxNamed, "more key"))
+	}
+	for _, r := range ranges {
+		span := "from " + name(r.From)
+		if r.From == "" {
+			span = "below " + name(r.To)
+		}
+		spans = append(spans, fmt.Sprintf("%s %s on %s", r.Range, span, r.Node))
+	}
+	return []string{"ran again, with " + phrase.And(places), strings.Join(spans, ", ")}
+}
+
+// SpreadCommit is the statement whose keys a SPREAD has divided. It is no part of the supported API.
+type SpreadCommit struct {
+	Statement lang.Statement
+	// Before is the point before the statement, on the new ranges. NumEntries is the length of the journal there.
+	Before     Mark
+	NumEntries int
+	// IsLast means that no other statement has changed the cluster between this one and the SPREAD.
+	IsLast bool
+}
+
+// SpreadCommit returns the commit of the SPREAD that has just succeeded, so that a dashboard can play it.
+func (t Tooling) SpreadCommit() SpreadCommit {
+	log := &t.sessions.journal
+	i := log.IndexAfter(log.Spread.CommitID) - 1
+	entry, before := log.Entry(i), t.sessions.Mark()
+	before.journal = log.Before(i)
+	before.clients = nil
+	const commitAndSpread = 2
+	return SpreadCommit{entry.Original(), before, before.journal.Len(), log.CountUndo(i) == commitAndSpread}
+}
