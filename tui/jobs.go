@@ -65,8 +65,9 @@ func (m *model) submitEvenIfQueueFull(j job) tea.Cmd {
 // handleResult animates the messages if any have moved, and otherwise applies the result at once.
 func (m *model) handleResult(msg jobResult) tea.Cmd {
 	m.jobs.isBusy = false
-	// A LOAD ends with its job, and no message stays ahead of its place in the scene.
+	// A LOAD or a search ends with its job, and no message stays ahead of its place in the scene.
 	m.load = nil
+	m.search = nil
 	m.ui.Ahead = nil
 	m.closePreview()
 	if cmd := m.startAnimation(msg); cmd != nil {

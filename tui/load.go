@@ -75,7 +75,11 @@ func newCoroutine(d *drive.Driver, limits drive.Room, j job) *coroutine {
 		defer d.Sessions().Watch(nil)
 		tooling := d.Sessions().Tooling()
 		previous := tooling.SetPreviewHandler(func(text string) { yield(searchPreview{job: c, text: text}) })
-		defer func() { tooling.SetPreviewHandler(previous) }()
+		defer tooling.SetPreviewHandler(previous)
+		previousSearch := tooling.SetSearchHandler(func(st lang.Explore, numStates int) {
+			yield(searchProgress{job: c, statement: st, numStates: numStates})
+		})
+		defer tooling.SetSearchHandler(previousSearch)
 		// A file that SOURCE runs can produce millions of results.
 		d.Player().OmitSourcedResults()
 		err := j(d)
@@ -87,8 +91,8 @@ func newCoroutine(d *drive.Driver, limits drive.Room, j job) *coroutine {
 	return c
 }
 
-// run is the tea.Cmd that starts or resumes the job. It returns a loadUpdate or a
-// searchPreview, or finally a jobResult.
+// run is the tea.Cmd that starts or resumes the job. It returns a loadUpdate, a searchProgress
+// or a searchPreview, or finally a jobResult.
 func (c *coroutine) run() tea.Msg {
 	webpage.Current.AwaitReader()
 	if update, isSuspended := c.next(); isSuspended {
@@ -137,6 +141,7 @@ func (m *model) handleLoadUpdate(update loadUpdate) tea.Cmd {
 			m.ui.Focus = defaultFocus
 		}
 	}
+	m.search = nil // an EXPLORE before the LOAD has ended
 	m.scene = update.scene
 	m.load.suspended = update.job
 	for _, r := range update.results {

@@ -29,6 +29,8 @@ type model struct {
 	load       *runningLoad // nil unless the running job is in a LOAD
 	isQuitting bool         // the dashboard quits when the running job returns
 	isSeeking  bool         // the running job takes the script to World.startStep
+	// search is nil unless the running job is in an EXPLORE that has reported its progress.
+	search *searchProgress
 
 	// The last job has returned these. Unlike the driver, they may be read at any time.
 	scene  *scene.Scene
@@ -202,6 +204,8 @@ func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		}
 	case loadUpdate:
 		cmd = m.handleLoadUpdate(msg)
+	case searchProgress:
+		cmd = m.handleSearchProgress(msg)
 	case searchPreview:
 		cmd = m.showPreview(msg)
 	case counterexampleQuit:
@@ -295,6 +299,7 @@ func (m *model) displayedScene() *scene.Scene {
 	if s.Notice == "" && s.Step.Facts.HasHiddenCaption {
 		s.Notice = "captions that may no longer fit are hidden: u undoes your change"
 	}
+	m.showSearch(&s)
 	return &s
 }
 

@@ -26,7 +26,7 @@ type pageModel struct {
 	revision, batch int
 	results         []*result.Result
 	lastTable       *result.Result
-	loadState       string
+	jobState        string
 }
 
 func newPageModel(m *model, page *webpage.Page) *pageModel {
@@ -180,8 +180,8 @@ func (p *pageModel) pressFaultButton(statement string) tea.Cmd {
 	return p.dash.pressButton(statement)
 }
 
-// countNewResults advances the revision if a statement has run since the last call, or a LOAD has changed
-// its state. It advances the batch if the results that it has counted belong to another step.
+// countNewResults advances the revision if a statement has run since the last call, or a LOAD or a search has
+// changed its state. It advances the batch if the results that it has counted belong to another step.
 func (p *pageModel) countNewResults(s *scene.Scene) {
 	// A typed line plays for a few seconds only, so its results count when it pauses or ends.
 	if s.Mode == scene.Playing && p.dash.hasLineInFlight() && p.dash.load == nil {
@@ -195,15 +195,15 @@ func (p *pageModel) countNewResults(s *scene.Scene) {
 	if len(p.results) > 0 && !slices.ContainsFunc(results, isCounted) {
 		p.batch++
 	}
-	table, loadState := lastResultOf(s.Step.Tables), p.describeLoad()
+	table, jobState := lastResultOf(s.Step.Tables), cmp.Or(p.describeLoad(), p.dash.describeSearch())
 	hasNewResult := len(results) > 0 && lastResultOf(results) != lastResultOf(p.results)
 	hasNewTable := table != nil && table != p.lastTable
-	if hasNewResult || hasNewTable || loadState != p.loadState {
+	if hasNewResult || hasNewTable || jobState != p.jobState {
 		p.revision++
 	}
 	p.results = results
 	p.lastTable = table
-	p.loadState = loadState
+	p.jobState = jobState
 }
 
 // lastResultOf returns the last of results, or nil.
@@ -229,6 +229,9 @@ func (p *pageModel) View() tea.View {
 	s := p.dash.displayedScene()
 	p.countNewResults(s)
 	view := p.panelView(s)
+	if search := p.dash.describeSearch(); search != "" {
+		view.Results = []string{search}
+	}
 	if p.dash.isInCounterexample() && view.Lesson != nil {
 		view.Lesson.Counterexample = p.dash.suspended.script
 		back := webpage.Button{Label: "Return to your cluster", Action: webpage.Action{Name: "quit"}}

@@ -104,7 +104,7 @@ type View struct {
 	// Overlay has the text of the box that covers the dashboard, such as the help, in sentences.
 	Overlay []string `json:"overlay,omitempty"`
 	// Revision changes with each new result or overlay, even if its text is that of the last, and when a
-	// LOAD starts, pauses or resumes.
+	// LOAD starts, pauses or resumes, or a long EXPLORE starts.
 	Revision int `json:"revision"`
 	// Batch changes when Results are those of another step. Until then, a screen reader gets only the
 	// sentences that are added.

@@ -67,6 +67,7 @@ const (
 	Ended                    // the script has finished
 	ScriptFailed             // the script has failed
 	Free                     // there is no script; statements come from the command line
+	Searching                // an EXPLORE is running
 )
 
 // Node is the content of a node's card.

@@ -115,6 +115,8 @@ func (p *painter) modeLabel() (string, style.Ink) {
 			text += " " + strconv.FormatFloat(p.s.Speed, 'g', 3, 64) + "x"
 		}
 		return text, style.Accent
+	case scene.Searching:
+		return "▶ searching", style.Accent
 	case scene.Held:
 		return "◼ breakpoint", style.Doubt
 	case scene.Ended:
