@@ -16,7 +16,7 @@ func TestDeadlockEndsAfterALostMessage(t *testing.T) {
 		t.Run(mode, func(t *testing.T) {
 			t.Parallel()
 			r := mustExplore(t, "SET mode "+mode+"\n"+script, Options{Drops: 1, NoReduction: testsize.IsFull()})
-			if !r.Whole || r.blocked > 0 {
+			if !r.Whole || r.blocked > 0 || !strings.Contains(r.Text(), "DEADLOCK") {
 				t.Error(r.Text())
 			}
 		})

@@ -261,6 +261,22 @@ func TestProbesAreDeliveredWhenNeeded(t *testing.T) {
 	}
 }
 
+// A crash can leave the PREPARE of an aborted transaction in a queue. That closes a cycle, which no probe follows.
+func TestLatePrepareNeedsNoProbes(t *testing.T) {
+	testsize.NeedFull(t)
+	t.Parallel()
+	p, _ := Read("x.kv", []byte("SET prepare ordered\nalice: BEGIN; PUT joe 1; PUT zoe 1; COMMIT\n"+
+		"carol: BEGIN; PUT joe 2; PUT zoe 2; COMMIT\n"))
+	s, err := p.search(Options{Crashes: 1, States: DefaultStates})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.run()
+	if t.Logf("%d states", len(s.states)); s.needsProbes {
+		t.Error("the search would start again with the probes")
+	}
+}
+
 // minKilledByBoth is the least number of scripts on which TestSameMutantsAreKilled must compare.
 const minKilledByBoth = 5
 
