@@ -25,13 +25,13 @@ type practice struct {
 	start    int           // the entry of the EXERCISE statement, or -1 if BACK cannot undo that
 	previous *practice
 
-	invariants []lang.Invariant // those that the set-up has declared
+	setup setupState
 }
 
 // markPractice declares that the statements from now on solve e or, if e is nil, no exercise.
 func (s *Sessions) markPractice(e *exercise.Exercise, start int) {
 	n := s.journal.Len()
-	s.config.practice = &practice{e, n, s.journal.ID(n - 1), s.journal.Base, start, s.config.practice, s.invariants}
+	s.config.practice = &practice{e, n, s.journal.ID(n - 1), s.journal.Base, start, s.config.practice, s.asSetup()}
 }
 
 // practiceAt returns the exercise to which a journal entry belongs, or nil. -1 means the present.
@@ -118,7 +118,7 @@ func (s *Sessions) checkPractice(st lang.Stmt, entry int) *Error {
 	case lang.Back, lang.Exercise, lang.ExerciseOff: // SAVE leaves out what these undo
 		return nil
 	}
-	if err := checkSandbox(st, p.invariants); err != nil {
+	if err := checkSandbox(st, p.setup); err != nil {
 		return err.Advise("BACK undoes a statement, and EXERCISE OFF leaves the exercise.")
 	}
 	return nil

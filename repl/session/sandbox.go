@@ -21,8 +21,8 @@ type SandboxOptions struct {
 // a student's homework. It works only on the simulated cluster.
 //
 // During run, errors are not failures, and QUIT lasts only until run returns. Statements that would
-// discard the cluster or its history, or change its rules or invariants, are refused, even in a sourced file or
-// scheduled by AFTER. Access to files is up to Config.ReadFile and Config.WriteFile.
+// discard the cluster or its history, or change its rules, invariants or staged logs, are refused, even in a
+// sourced file or scheduled by AFTER. Access to files is up to Config.ReadFile and Config.WriteFile.
 //
 // Afterwards, timers and armed faults are cleared, open transactions are rolled back, the settings,
 // the sessions' SQL parameters, the invariants and AUTO are restored, and a new session is the current
@@ -35,7 +35,7 @@ func (t Tooling) Sandbox(options SandboxOptions, run func()) (late []Result) {
 	for _, c := range s.clients.all {
 		parameters[c.Name] = c.conn.Parameters()
 	}
-	s.script.setupInvariants = s.invariants
+	s.script.setup = s.asSetup()
 	hasFormat4Table := s.catalog.HasFormat4Table
 	s.script.sandboxed = true
 	run()
@@ -44,7 +44,7 @@ func (t Tooling) Sandbox(options SandboxOptions, run func()) (late []Result) {
 	s.quit = false
 	s.play = playState{}
 	if !options.KeepsInvariants {
-		s.restoreInvariants(s.script.setupInvariants)
+		s.restoreInvariants(s.script.setup.invariants)
 	}
 
 	execute := func(stmts ...lang.Stmt) {
@@ -117,11 +117,35 @@ func (cs *clientSet) unusedName(name string) string {
 }
 
 // IsRefusedInSandbox reports whether Tooling.Sandbox refuses a statement. It is no part of the supported API.
-func IsRefusedInSandbox(st lang.Stmt) bool { return checkSandbox(st, nil) != nil }
+func IsRefusedInSandbox(st lang.Stmt) bool { return checkSandbox(st, setupState{}) != nil }
 
-// checkSandbox returns an error for a statement that Sandbox refuses. setupInvariants are the
-// invariants of the set-up.
-func checkSandbox(st lang.Stmt, setupInvariants []lang.Invariant) *Error {
+// setupState is what a set-up has established, and a submission cannot replace.
+type setupState struct {
+	invariants []lang.Invariant
+	// hasLogs means that the set-up has run LOGS.
+	hasLogs bool
+}
+
+// asSetup returns the setupState of the statements so far.
+func (s *Sessions) asSetup() setupState {
+	return setupState{invariants: s.invariants, hasLogs: s.admin.HasStagedLogs()}
+}
+
+// checkSubmission returns an error for a statement that Sandbox or an exercise refuses. entry is the statement's index
+// in the journal, or -1.
+func (s *Sessions) checkSubmission(st lang.Stmt, entry int) *Error {
+	// A student may begin with a copy of the set-up.
+	if logs, isLogs := st.(lang.Logs); isLogs && s.admin.RepeatsLogs(logs) {
+		return nil
+	}
+	if s.script.sandboxed {
+		return checkSandbox(st, s.script.setup)
+	}
+	return s.checkPractice(st, entry)
+}
+
+// checkSandbox returns an error for a statement that Sandbox refuses.
+func checkSandbox(st lang.Stmt, setup setupState) *Error {
 	what := lang.Keyword(st)
 	switch st := st.(type) {
 	case lang.Reset, lang.Cluster, lang.Back, lang.Lesson, lang.Exercise, lang.ExerciseOff:
@@ -137,13 +161,18 @@ func checkSandbox(st lang.Stmt, setupInvariants []lang.Invariant) *Error {
 			return nil
 		}
 	case lang.Invariant:
-		if indexOfInvariant(setupInvariants, st.Name) < 0 {
+		if indexOfInvariant(setup.invariants, st.Name) < 0 {
 			return nil
 		}
 		return errs.New(errcode.Limit, "the set-up has declared the invariant %s, and a submission cannot replace it.",
 			lang.Quote(st.Name)).Advise("Choose another name.")
+	case lang.Logs:
+		if !setup.hasLogs {
+			return nil
+		}
+		return errs.New(errcode.Limit, "the set-up has run LOGS, and a submission cannot replace those logs.")
 	case lang.After:
-		return checkSandbox(st.Then, setupInvariants)
+		return checkSandbox(st.Then, setup)
 	default:
 		return nil
 	}

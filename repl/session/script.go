@@ -50,8 +50,8 @@ type Failure struct {
 // script tracks the failures of the running script. An error is first open: an EXPECT may still
 // match it. It is confirmed as a failure when its session runs another statement, or ends.
 type script struct {
-	// setupInvariants were in force when Sandbox began.
-	setupInvariants []lang.Invariant
+	// setup is what was in force when Sandbox began.
+	setup setupState
 
 	depth          int // nesting depth of SOURCE
 	failures       []Failure

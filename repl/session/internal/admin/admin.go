@@ -59,6 +59,9 @@ type Admin struct {
 
 	hasPointedToWhy bool // a sentence on a new leader has named WHY
 
+	// stagedLogs is zero until a LOGS has succeeded.
+	stagedLogs stagedLogs
+
 	// heuristicCommits holds the names of the transactions that RESOLVE was told to commit.
 	heuristicCommits map[string]bool
 }

@@ -37,6 +37,7 @@ func (a *Admin) Logs(call *stmt.Call, st lang.Logs) *result.Error {
 	if err := a.act(call, func() error { return a.cluster.Tooling().StageLogs(logs) }); err != nil {
 		return err
 	}
+	a.stagedLogs = a.stagedNow(st)
 	g := rafttrace.Group(a.cluster, a.cluster.RangeViews()[0].Range)
 	account := &result.Account{
 		Summary: fmt.Sprintf("%s has %d followers in term %d, and the clock is held", g.Range, g.Voters, g.Term),
@@ -46,6 +47,24 @@ func (a *Admin) Logs(call *stmt.Call, st lang.Logs) *result.Error {
 	call.Tell(account.Summary)
 	call.Tell(account.Steps...)
 	return nil
+}
+
+// stagedLogs is a LOGS statement, with the cluster's counts of events and of trace events after it.
+type stagedLogs struct {
+	statement            string
+	numEvents, numTraced uint64
+}
+
+func (a *Admin) stagedNow(st lang.Logs) stagedLogs {
+	return stagedLogs{statement: lang.Canonical(st), numEvents: a.cluster.EventCount(), numTraced: a.cluster.TraceTotal()}
+}
+
+// HasStagedLogs reports whether a LOGS has succeeded on this cluster.
+func (a *Admin) HasStagedLogs() bool { return a.stagedLogs != stagedLogs{} }
+
+// RepeatsLogs reports whether st would change nothing: it equals the latest LOGS, and nothing has happened since.
+func (a *Admin) RepeatsLogs(st lang.Logs) bool {
+	return a.HasStagedLogs() && a.stagedLogs == a.stagedNow(st)
 }
 
 // Move submits MOVE, which moves a replica.
