@@ -92,7 +92,7 @@ func (f *File) isKey(body []Line, kind types.Kind) bool {
 var amountPattern = lazy.Regexp(
 	`^[-+−(\p{Sc}\p{Zs}]*\p{Nd}[\p{Nd}.,'\p{Zs}]*([eE][-+]?[0-9]+)?[-)%\p{Sc}\p{Zs}]*$`)
 
-// TypeWarnings returns a note for each column of a new table that is TEXT although it is mostly
+// TypeWarnings returns the notes on a new table. It has one for each column that is TEXT although it is mostly
 // numeric, and records them in Retyped.
 func (f *File) TypeWarnings(t *schema.Table) (notes []string) {
 	body := f.rowsBelowHeader()
@@ -120,6 +120,9 @@ func (f *File) TypeWarnings(t *schema.Table) (notes []string) {
 			}
 			notes = append(notes, note)
 		}
+	}
+	if f.Dates != "" {
+		notes = append(notes, "DATES has no effect, because a new table keeps dates as TEXT: CREATE TABLE with a DATE column first")
 	}
 	if !t.HasKey() {
 		notes = append(notes, "no primary key: the first column is not unique")
