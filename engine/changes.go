@@ -50,8 +50,9 @@ func (c *Cluster) KeepSnapshot(ts, before uint64) {
 	worldOf(c).KeepSnapshot(base.TS(ts), base.TS(before))
 }
 
-// LowWatermark returns the timestamp below which old versions may be garbage collected. isHeld means that a
-// snapshot is open at it. holder is that snapshot's transaction, or 0 for one of KeepSnapshot.
+// LowWatermark returns the timestamp below which old versions may be garbage collected. isHeld
+// means that a snapshot is open at it. holder is that snapshot's transaction, or 0 for one of
+// KeepSnapshot.
 func (t Tooling) LowWatermark() (low, holder uint64, isHeld bool) {
 	defer lock(t.cluster).Unlock()
 	ts, txn, isHeld := worldOf(t.cluster).LowWatermark()

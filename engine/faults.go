@@ -89,8 +89,8 @@ func (c *Cluster) Recover(names ...string) error {
 	return c.await(c.SubmitRecover(names...))
 }
 
-// Restart describes the recovery from a node's latest crash or, if the node is down, the recovery to come.
-// It reports false if the node has never crashed, or cannot recover.
+// Restart describes the recovery from a node's latest crash or, if the node is down, the recovery
+// to come. It reports false if the node has never crashed, or cannot recover.
 func (t Tooling) Restart(node string) (_ tooling.Restart, exists bool) {
 	defer lock(t.cluster).Unlock()
 	n, err := schedOf(t.cluster).Node(node)

@@ -138,8 +138,9 @@ func isLarge(n *node.Node) bool {
 
 // Outcome returns Status(id, active).Outcome, for a caller that asks until the outcome is known.
 // Status reads every log and every version, so on a large cluster Outcome first tries the nodes'
-// transaction tables. If they know nothing, it reports OutcomeUnknown until all nodes are up. The nodes
-// soon forget a transaction that has ended, so it then tries the outcome that was reported to the client.
+// transaction tables. If they know nothing, it reports OutcomeUnknown until all nodes are up. The
+// nodes soon forget a transaction that has ended, so it then tries the outcome that was reported to
+// the client.
 func (st *Store) Outcome(id base.TxnID, active bool) string {
 	ev := evidence{active: active}
 	for _, n := range st.World.Members() {
@@ -172,9 +173,9 @@ func (st *Store) Outcome(id base.TxnID, active bool) string {
 	return st.Status(id, active).Outcome
 }
 
-// reportedOutcome returns the outcome that was reported to the client of a transaction, or check.Open if that is not
-// recorded. It is check.Open too if the logs may show a partial commit: if each range commits alone, or under
-// three-phase commit.
+// reportedOutcome returns the outcome that was reported to the client of a transaction, or
+// check.Open if that is not recorded. It is check.Open too if the logs may show a partial commit:
+// if each range commits alone, or under three-phase commit.
 func (st *Store) reportedOutcome(id base.TxnID) check.Outcome {
 	if st.outcomes == nil || st.parts[id] != nil {
 		return check.Open

@@ -8,7 +8,8 @@ import (
 
 // A node that has finished a transaction answers a request about it in the same way whenever that
 // arrives. The model checker may then deliver the request at once, because it can still delay the
-// reply. That holds under every protocol, but needs a reliable network, and that both nodes stay up.
+// reply. That holds under every protocol, but needs a reliable network, and that both nodes stay
+// up.
 
 // hasFinalReply reports whether m, a message between two nodes, is such a request.
 func (w *World) hasFinalReply(rules independent.Rules, m msg.Message) bool {
@@ -31,7 +32,8 @@ func (w *World) hasFinalReply(rules independent.Rules, m msg.Message) bool {
 	return false
 }
 
-// canDelayReply reports whether an early reply of participant h to m can take the place of a late one.
+// canDelayReply reports whether an early reply of participant h to m can take the place of a late
+// one.
 func (w *World) canDelayReply(rules independent.Rules, h *host, m msg.Message) bool {
 	// The watermark of a second writer could make the participant forget the outcome meanwhile (G2).
 	if !w.Reductions.OneWriter {
@@ -45,7 +47,8 @@ func (w *World) canDelayReply(rules independent.Rules, h *host, m msg.Message) b
 	return asker != h.node.ID && w.staysUp(asker) && rules.LogDurable(h.node.ID)
 }
 
-// hasFinished reports whether participant h knows the outcome of a transaction, and holds nothing for it.
+// hasFinished reports whether participant h knows the outcome of a transaction, and holds nothing
+// for it.
 func (h *host) hasFinished(id base.TxnID) bool {
 	_, _, isKnown := h.participant.Outcome(id)
 	return isKnown && !h.participant.HoldsLocks(id) && !h.participant.IsQueued(id)
@@ -55,10 +58,12 @@ func (h *host) hasFinished(id base.TxnID) bool {
 // its transaction for good. Neither the request nor its reply can then change anything.
 func (w *World) isBetweenFinished(m msg.Message) bool {
 	asker, head := msg.Requester(m), m.Head()
-	return asker != 0 && w.staysFinished(asker, head.Txn) && w.staysFinished(head.Range.Range, head.Txn)
+	return asker != 0 && w.staysFinished(asker, head.Txn) &&
+		w.staysFinished(head.Range.Range, head.Txn)
 }
 
-// staysFinished reports whether a participant has finished a transaction, and no crash can undo that.
+// staysFinished reports whether a participant has finished a transaction, and no crash can undo
+// that.
 func (w *World) staysFinished(r base.RangeID, id base.TxnID) bool {
 	h := w.routes.lookup(r)
 	if h == nil || !h.hasFinished(id) {

@@ -239,7 +239,8 @@ func (w *World) replyLost(
 			return true
 		case peer == nil || !peer.participant.IsQueued(t.ID):
 			return true
-		// A resend repeats a lost probe. A coordinator that has missed the WAITING resends nothing, and times out.
+		// A resend repeats a lost probe. A coordinator that has missed the WAITING resends nothing, and
+		// times out.
 		case len(inFlight) == 0 && isDeadlocked(t.ID):
 			knowsWait := t.WaitsAt(func(at base.RangeID) bool { return at == r })
 			if timerName(e).Timeout == effect.Inquiry || !knowsWait {

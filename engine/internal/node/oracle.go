@@ -72,8 +72,9 @@ func (w *World) KeepSnapshot(ts, before base.TS) {
 	}
 }
 
-// LowWatermark returns the timestamp below which old versions may be garbage collected (rule G1). isHeld
-// means that a snapshot is open at it. holder is that snapshot's transaction, or 0 if it has none.
+// LowWatermark returns the timestamp below which old versions may be garbage collected (rule G1).
+// isHeld means that a snapshot is open at it. holder is that snapshot's transaction, or 0 if it has
+// none.
 func (w *World) LowWatermark() (low base.TS, holder base.TxnID, isHeld bool) {
 	o := w.Shared.Oracle
 	snapshots, pinned, _ := o.Registered()

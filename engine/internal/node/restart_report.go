@@ -10,7 +10,8 @@ import (
 	"conclave/engine/tooling"
 )
 
-// This file describes a crash and its recovery, for RECOVER and WHY. The protocol does not depend on it.
+// This file describes a crash and its recovery, for RECOVER and WHY. The protocol does not depend
+// on it.
 
 // maxListed bounds the lists of a tooling.Restart that have a count beside them.
 const maxListed = 8
@@ -58,8 +59,8 @@ func (n *Node) Restart() *tooling.Restart {
 	return n.lastCrash.restart
 }
 
-// describeRestart describes the state that the node has read from its disk, before that state takes a
-// step. It returns nil if the node has not crashed.
+// describeRestart describes the state that the node has read from its disk, before that state takes
+// a step. It returns nil if the node has not crashed.
 func (n *Node) describeRestart(found *wal.Recovered, state *durableState) *tooling.Restart {
 	crash := n.lastCrash
 	if crash == nil {
@@ -113,7 +114,7 @@ func (s *durableState) restoredTxns() (list []tooling.RestoredTxn) {
 	for _, p := range s.participants {
 		doubts := p.InDoubt()
 		if len(doubts) == 0 {
-			continue // Holds visits every key
+			continue
 		}
 		for _, doubt := range doubts {
 			if byID[doubt.Txn] == nil {
@@ -137,8 +138,8 @@ func (s *durableState) restoredTxns() (list []tooling.RestoredTxn) {
 	return list
 }
 
-// hasRecordOf reports whether the node knows a transaction from its checkpoint or its log, as coordinator
-// or as participant of an unreplicated range.
+// hasRecordOf reports whether the node knows a transaction from its checkpoint or its log, as
+// coordinator or as participant of an unreplicated range.
 func (s *durableState) hasRecordOf(id base.TxnID) bool {
 	for _, p := range s.participants {
 		if _, _, hasOutcome := p.Outcome(id); hasOutcome || p.IsInDoubt(id) {
