@@ -31,11 +31,16 @@ func (d *Driver) withoutCrashNotes(notes []string) []string {
 	return notes
 }
 
+// isRecoveryOfOneNode reports whether r is that of a RECOVER that names one node, and has restarted it.
+func isRecoveryOfOneNode(r *session.Result) bool {
+	stmt, _ := r.Stmt.(lang.Recover)
+	return !stmt.All && stmt.Others == "" && len(r.Restarts) == 1
+}
+
 // describeReplay returns the answer to a RECOVER, such as "replayed 2 log records". It returns "" for any
 // other result.
 func describeReplay(r *session.Result) string {
-	stmt, _ := r.Stmt.(lang.Recover)
-	if isOfOneNode := !stmt.All && stmt.Others == ""; isOfOneNode && len(r.Restarts) == 1 {
+	if isRecoveryOfOneNode(r) {
 		return why.DescribeReplay(r.Restarts[0])
 	}
 	var parts []string

@@ -350,8 +350,13 @@ func (in *inspection) checkResults() {
 				d := result.DiagnosisOf(r.Error)
 				row.Repair = d.Instruction()
 			}
-			if replay := in.wantReplay(r); replay != "" && isNew {
+			if isRecoveryOfOneNode(r) {
+				row.Detail = sanitizeTo(strings.Join(in.d.withTxnNames(r).Told, "; "), maxDetailLen)
+			}
+			// The cards have no note on a restart that began before the latest step.
+			if replay := cmp.Or(in.wantReplay(r), describeReplay(r)); replay != "" && isNew {
 				row.Answer = replay
+				row.Detail = strings.Replace(row.Detail, ": "+replay, "", 1)
 				row.IsTrivial = false
 			}
 			if in.hasWaited(i) {
@@ -501,7 +506,7 @@ func (in *inspection) wantReplay(r *session.Result) string {
 		case isOfSeveral:
 			parts = append(parts, strings.Fields(records)[0]+" on "+n.Name)
 		case n.Name == stmt.Node.String():
-			return notes[0]
+			return strings.Replace(notes[0], "loaded checkpoint", "loaded a checkpoint", 1)
 		}
 	}
 	return strings.Join(parts, ", ")

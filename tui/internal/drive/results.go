@@ -61,6 +61,10 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row scene.Resul
 	if focus.IsPartOfTxn(r.Stmt) {
 		row.Txn = r.Txn
 	}
+	if isRecoveryOfOneNode(r) {
+		// The second sentence has the transactions in doubt.
+		row.Detail = sanitizeTo(strings.Join(named.Told, "; "), maxDetailLen)
+	}
 	if replay := describeReplay(r); replay != "" && isNew {
 		row.Answer = replay
 		row.Detail = strings.Replace(row.Detail, ": "+replay, "", 1)
