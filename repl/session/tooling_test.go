@@ -206,8 +206,8 @@ func TestPromptFollowsHaltedScript(t *testing.T) {
 	exec(t, s, "a: GET x\nb: GTE x\na: COMMIT")
 	s.Tooling().EndScript(tooling.UserFollows)
 	s.Tooling().LeaveOut(parse(t, "GET a => 1; GET b"))
-	const want = "at least 2 statements were not run. To go on, correct line 2.A file is checked"
-	if got := strings.Join(s.Tooling().ScriptReport().Describe(true), ""); !strings.HasPrefix(got, want) {
+	const want = "at least 2 statements were not run. To go on, correct line 2."
+	if got := strings.Join(s.Tooling().ScriptReport().Describe(true), ""); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 	s.Tooling().TakeFailures()

@@ -10,7 +10,7 @@ import (
 // unavailable lists, by reason, the keywords that the console refuses in at least one form.
 var unavailable = map[string]string{
 	"the server runs it itself":         "BEGIN LOCK COMMIT ROLLBACK SAVEPOINT RELEASE PREPARE SET RESET BACKUP",
-	"it replaces the clients' cluster":  "BACK CLUSTER",
+	"it replaces the clients' cluster":  "BACK CLUSTER SPREAD",
 	"it controls sessions of a script":  "USE AWAIT KILL LOAD PLAY",
 	"it uses files":                     "SOURCE IMPORT SAVE EXPLORE COMPARE",
 	"it belongs to scripts or a prompt": "EXPECT SAY PAUSE ASK LESSON EXERCISE SCORE SCHEDULE DASHBOARD QUIT",

@@ -13,7 +13,7 @@ import (
 // only reads. So the author of a new statement must decide.
 func TestNoStatementOmitsItsOutsideEffect(t *testing.T) {
 	onlyRead := []string{
-		"ASK", "COMPARE", "EXERCISE", "EXPLORE", "IMPORT", "LESSON", "PAUSE", "QUIT", "SCORE", "SOURCE",
+		"ASK", "COMPARE", "EXERCISE", "EXPLORE", "IMPORT", "LESSON", "PAUSE", "QUIT", "SCORE", "SOURCE", "SPREAD",
 	}
 	namesOutside := regexp.MustCompile(`\b(file|dir|participant)\b`)
 	for _, row := range lang.Rows() {
