@@ -44,6 +44,8 @@ type Campaign struct {
 	Term uint64
 	// IsPreVote means that the campaign has got no further than its PreVote.
 	IsPreVote bool
+	// HasAsked means that Node has sent a request for votes or pre-votes. A crash can come before that.
+	HasAsked bool
 	// TransferredBy is the leader that has told Node to campaign, or "".
 	TransferredBy string
 	// Votes has the answers so far.
@@ -52,6 +54,8 @@ type Campaign struct {
 
 	// end is the Win of the campaign, or else the next Campaign of Node. It is nil if there is neither.
 	end Event
+	// hasCrashed means that Node has crashed since the campaign began, so no further answer counts.
+	hasCrashed bool
 }
 
 // IsTimeout reports whether the election timer has started the campaign.

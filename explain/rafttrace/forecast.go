@@ -178,6 +178,8 @@ func (fc *forecaster) hasVoteLeft(voter *view.RaftReplica, candidate string, ter
 // splitVote returns Forecast.SplitVote.
 func (fc *forecaster) splitVote(candidates []Candidate) (rivals []string) {
 	g := fc.group
+	// Candidates that would each lose alone, as with older logs, have split nothing.
+	couldWinAlone := false
 	for i, r := range fc.voters {
 		if r.Term != g.Term || r.VotedFor != r.Node {
 			continue
@@ -186,8 +188,9 @@ func (fc *forecaster) splitVote(candidates []Candidate) (rivals []string) {
 			return nil
 		}
 		rivals = append(rivals, r.Node)
+		couldWinAlone = couldWinAlone || candidates[i].CanWin
 	}
-	if len(rivals) < 2 || g.ElectedTerm == g.Term {
+	if len(rivals) < 2 || !couldWinAlone || g.ElectedTerm == g.Term {
 		return nil
 	}
 	return rivals

@@ -68,6 +68,9 @@ func (r *reader) readFault(v *engine.TraceView) {
 		if !isReplica(v.Node) {
 			return
 		}
+		if c := r.replica(v.Node).campaign; c != nil && v.Event == view.EventCrash {
+			c.loseAnswers()
+		}
 	case view.EventDrop, view.EventDelay:
 		if !isReplica(v.Payload.Link.From) || !isReplica(v.Payload.Link.To) {
 			return
@@ -77,6 +80,16 @@ func (r *reader) readFault(v *engine.TraceView) {
 		return
 	}
 	r.add(&Fault{Header: headerOf(v), NumAppends: r.numAppends})
+}
+
+// loseAnswers records the crash of the candidate. The trace has no event for an answer that finds it down.
+func (c *Campaign) loseAnswers() {
+	c.hasCrashed = true
+	for _, vote := range c.Votes {
+		if vote.Fate == InFlight {
+			vote.Fate = Lost
+		}
+	}
 }
 
 func (r *reader) readRoleChange(v *engine.TraceView) {
@@ -138,7 +151,12 @@ func (r *reader) readMessage(v *engine.TraceView) {
 	isDelivery := v.EventKind() == engine.TraceDeliver
 	switch {
 	case v.EventKind() == engine.TraceSend:
-		if kind == view.MsgRequestVoteReply || kind == view.MsgPreVoteReply {
+		switch kind {
+		case view.MsgRequestVote, view.MsgPreVote:
+			if c := r.replica(v.Node).campaign; c != nil {
+				c.HasAsked = true
+			}
+		case view.MsgRequestVoteReply, view.MsgPreVoteReply:
 			r.readVote(v)
 		}
 	case isDelivery && kind == view.MsgTimeoutNow:
@@ -169,6 +187,9 @@ func (r *reader) readVote(v *engine.TraceView) {
 	}
 	r.dropVotes(campaign, func(vote *Vote) bool { return vote.Node == v.Node })
 	vote := &Vote{Header: headerOf(v), Campaign: campaign, Refusal: v.Reason(), VotedFor: v.Payload.Node}
+	if campaign.hasCrashed {
+		vote.Fate = Lost
+	}
 	campaign.Votes = append(campaign.Votes, vote)
 	r.votes[v.Message] = vote
 	r.add(vote)

@@ -175,7 +175,10 @@ func describeStepDown(e *rafttrace.StepDown) string {
 
 func describeCampaign(e *rafttrace.Campaign) string {
 	request := fmt.Sprintf("asked for votes in term %d", e.Term)
-	if e.IsPreVote {
+	switch {
+	case !e.HasAsked:
+		request = fmt.Sprintf("began a campaign for term %d", e.Term)
+	case e.IsPreVote:
 		request = "asked whether it could win (PreVote)"
 	}
 	switch {
