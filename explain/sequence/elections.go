@@ -25,13 +25,16 @@ const (
 	maxRangeEntries = 5 // distinct entries, apart from membership changes
 )
 
+// maxListedEntries is the number of entries that the note on a log names.
+const maxListedEntries = 4
+
 // OfRange returns the charts of a range's Raft group: one for each election, with the
 // log changes that follow it. The events before the first election get a chart only if they
 // include a lost or rejected AppendEntries, or a snapshot. Heartbeats are not drawn.
 func OfRange(trace []engine.TraceView, nodes []string, group string) []*Chart {
 	c := &rangeCollector{
 		group: group, nodes: nodes, names: txntrace.NamesOf(trace),
-		down: map[string]bool{}, lastAppend: map[string]*engine.TraceView{},
+		down: map[string]bool{}, appends: map[string][]*engine.TraceView{},
 	}
 	c.startDraft()
 	for i := range trace {
@@ -50,8 +53,8 @@ type rangeCollector struct {
 	charts []*Chart
 	draft  chartDraft
 
-	// lastAppend has the event of the entry with which the log of each node ends, if the trace shows that.
-	lastAppend map[string]*engine.TraceView
+	// appends has the events of the entries with which the log of each node ends, as far as the trace shows them.
+	appends map[string][]*engine.TraceView
 }
 
 // appendedEntry returns the Raft entry that an event appends.
@@ -90,9 +93,7 @@ func (c *rangeCollector) handle(v *engine.TraceView) {
 		c.draft.faults = append(c.draft.faults, Fault(v))
 	// A restarted node appends START after the last record that has survived, so later entries are gone.
 	case v.EventKind() == engine.TraceAppend && v.RecordType() == view.RecordStart:
-		if last := c.lastAppend[v.Node]; last != nil && last.LSN >= v.LSN {
-			delete(c.lastAppend, v.Node)
-		}
+		c.truncateLog(v.Node, func(e *engine.TraceView) bool { return e.LSN >= v.LSN })
 	case v.Range == c.group && v.EventKind() == engine.TraceAppend:
 		c.onRecord(v)
 	case v.Range == c.group && v.Message != 0 && protocol.IsRaft(v.MessageType()):
@@ -175,7 +176,7 @@ func (c *rangeCollector) onRecord(v *engine.TraceView) {
 	}
 	switch {
 	case v.RecordType() == recordSnapshot:
-		delete(c.lastAppend, v.Node)
+		delete(c.appends, v.Node)
 		c.draft.isWorthDrawing = true
 		c.mark(v, Note, Neutral, "installs the snapshot", "snapshot")
 	case v.EntryIndex() != 0:
@@ -188,11 +189,21 @@ func (c *rangeCollector) onRecord(v *engine.TraceView) {
 // onEntry adds an appended entry as #index/term.
 func (c *rangeCollector) onEntry(v *engine.TraceView) {
 	e := appendedEntry(v)
-	c.lastAppend[v.Node] = v
+	c.truncateLog(v.Node, func(old *engine.TraceView) bool { return old.EntryIndex() >= e.Index })
+	c.appends[v.Node] = append(c.appends[v.Node], v)
 	if v.RecordType() != recordMembers {
 		c.draft.entries[e] = true
 	}
 	c.mark(v, Note, Neutral, "+ "+entryName(e)+" "+phrase.Cut(kvtext.Escape(v.Raft), 36), "+ "+entryName(e))
+}
+
+// truncateLog removes entries from the end of a node's log for as long as isGone holds.
+func (c *rangeCollector) truncateLog(node string, isGone func(*engine.TraceView) bool) {
+	log := c.appends[node]
+	for len(log) > 0 && isGone(log[len(log)-1]) {
+		log = log[:len(log)-1]
+	}
+	c.appends[node] = log
 }
 
 func (c *rangeCollector) onMessage(v *engine.TraceView) {
@@ -271,12 +282,17 @@ func (c *rangeCollector) finishDraft() {
 	c.charts = append(c.charts, chart)
 }
 
-// addNotes explains the notation, and names the last entry of each log.
+// addNotes explains the notation, and names the last entries of each log.
 func (c *rangeCollector) addNotes(chart *Chart) {
 	chart.addNote("+ appends an entry, named #index/term. Heartbeats are not drawn.")
 	for _, node := range chart.Nodes {
-		if last := c.lastAppend[node]; last != nil {
-			chart.addNote("The log of %s ends with %s.", node, entryName(appendedEntry(last)))
+		log := c.appends[node]
+		var names []string
+		for _, v := range log[max(0, len(log)-maxListedEntries):] {
+			names = append(names, entryName(appendedEntry(v)))
+		}
+		if len(names) > 0 {
+			chart.addNote("The log of %s ends with %s.", node, strings.Join(names, " "))
 		}
 	}
 	chart.addOmitted(c.draft.omitted, "later event")
