@@ -100,14 +100,26 @@ func (r *Report) writeSearch(line func(string, ...any)) {
 	if len(r.program.ignored) > 0 {
 		line("Ignored, because the model checker orders the events: %s.", r.program.ignoredKeywords())
 	}
+	if r.limits.drops == 0 && slices.ContainsFunc(r.program.ignored, isDrop) {
+		line("So that DROP loses no message here. To try the loss of each message, allow one: --drops 1 in a shell, " +
+			"or DROPS 1 at the prompt.")
+	}
 	// In the user's own run, the expectations are only the results that SAVE has added.
 	hasOwnExpectations := r.program.Name != "" || r.expect
 	if text := r.program.expectations.summary(r.expect); text != "" && hasOwnExpectations {
 		line("%s", text)
 	}
+	if r.program.Name == "" && r.expect {
+		line("Those are the results that your statements have had. To require others, explore a file.")
+	}
 	line("")
 	line("%s, %s, %s", phrase.Count(r.States, "state"), phrase.Count(r.Choices, "transition"),
 		phrase.Count(r.Ends, "terminal state"))
+}
+
+func isDrop(st lang.Statement) bool {
+	_, is := st.Node.(lang.Drop)
+	return is
 }
 
 // writeBlocked counts the blocked terminal states, and explains one.

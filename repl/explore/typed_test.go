@@ -86,6 +86,18 @@ func TestExploreWithoutAFileHasTheCurrentCluster(t *testing.T) {
 	}
 }
 
+// The report must not seem to confirm an expectation, or to include a fault, that the search has left out.
+func TestExploreWithoutAFileSaysWhatItLeavesOut(t *testing.T) {
+	for typed, want := range map[string]string{
+		"PUT a 1; GET a => 2; EXPLORE EXPECT":                            "the results that your statements have had",
+		"AUTO OFF; MSET ann 1 zoe 2; DROP m2; AUTO ON; GET ann; EXPLORE": "that DROP loses no message here",
+	} {
+		if r := newPrompt(t, session.Config{Policy: session.KeepGoing}).enter(typed); !strings.Contains(oneLine(r.Text), want) {
+			t.Errorf("%s: %s%v", typed, r.Text, r.Error)
+		}
+	}
+}
+
 func TestFileNamedLikeAnOptionNeedsQuotes(t *testing.T) {
 	for line, want := range map[string]lang.Explore{
 		`EXPLORE together`:         {Together: true},
