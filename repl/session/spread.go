@@ -35,8 +35,8 @@ func handleSpread(s *Sessions, call *callState, _ lang.Spread) *Error {
 	}
 	commit, groups := original.latestOnePhase()
 	if commit == nil {
-		return errs.New(errcode.Limit, "no commit of several keys has taken one phase on this cluster.").
-			Advise("Commit two keys first, as in BEGIN; PUT alice 100; PUT bob 50; COMMIT.")
+		return errs.New(errcode.Limit, "no commit of several keys has finished in one phase on these ranges.").
+			Advise("First commit two keys of one node, without a crash, as in BEGIN; PUT alice 100; PUT bob 50; COMMIT.")
 	}
 	if slices.ContainsFunc(commit.keys, s.isTableKey) {
 		return s.refuseSpread("it does not divide the rows of a table")
@@ -59,11 +59,17 @@ func handleSpread(s *Sessions, call *callState, _ lang.Spread) *Error {
 		return s.refuseSpread("the keys would stay in one range")
 	}
 	openErrors, _ := s.clients.splitOpenErrors(s.journal.Len())
+	wasUp := s.cluster.LiveNodes()
 	s.replaceState(spread.sessions)
 	for _, c := range s.clients.all {
 		c.openErrors = openErrors[c.Name]
 	}
 	call.Tell(describeSpread(s.cluster.RangeViews(), commit.keys)...)
+	// A commit in two phases passes crash points that the first run has not reached.
+	isUp := func(node string) bool { return slices.Contains(s.cluster.LiveNodes(), node) }
+	if crashed := slices.DeleteFunc(wasUp, isUp); len(crashed) > 0 {
+		call.Note(phrase.Who(crashed, "has crashed in that run, and is down", "have crashed in that run, and are down"))
+	}
 	call.Result.Subject = repeated.txn
 	call.Result.Auto = repeated.commit
 	return nil
