@@ -18,7 +18,7 @@ func inWords(r *session.Result) *session.Result {
 	worded := *r
 	result.SetPieces(&worded, linear.Text(result.PiecesOf(r).Words()))
 	isNoise := func(sentence string) bool { return slices.Contains(r.ScreenOnly, strings.TrimSpace(sentence)) }
-	worded.Told = append(slices.DeleteFunc(slices.Clone(r.Told), isNoise), r.LinearOnly...)
+	worded.Told = slices.DeleteFunc(slices.Clone(r.Told), isNoise)
 	return &worded
 }
 

@@ -98,9 +98,8 @@ type Result struct {
 	Mentions txnname.Mentions
 	// Pieces holds the parts of Text if any is a table or a picture, for screen readers. See PiecesOf.
 	Pieces linear.Pieces
-	// LinearOnly holds the sentences that linear text adds to Told, because only the dashboard shows their facts.
 	// ScreenOnly holds the sentences of Told that linear text omits, because they are noise to a listener.
-	LinearOnly, ScreenOnly []string
+	ScreenOnly []string
 }
 
 // Plain reports whether the statement succeeded, and neither inspects the cluster nor reads or
