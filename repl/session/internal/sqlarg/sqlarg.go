@@ -70,7 +70,7 @@ func (a Argument) keepsOwnType(place types.Kind, isAssigned bool) bool {
 	case own == place && own != types.Text:
 		return true
 	// SQL rounds a float for an integer, and refuses one that is out of range. pgx would truncate either.
-	case own.IsNumber() && place.IsNumber():
+	case own.IsNumber() && place.IsNumber() && (place != types.Numeric || !isAssigned):
 		return true
 	case isAssigned, own == types.Text, own == types.Bytea, place == types.JSON, place == types.JSONB:
 		return false
