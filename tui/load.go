@@ -75,11 +75,13 @@ func newCoroutine(d *drive.Driver, limits drive.Room, j job) *coroutine {
 		defer d.Sessions().Watch(nil)
 		tooling := d.Sessions().Tooling()
 		previous := tooling.SetPreviewHandler(func(text string) { yield(searchPreview{job: c, text: text}) })
-		defer tooling.SetPreviewHandler(previous)
 		previousSearch := tooling.SetSearchHandler(func(st lang.Explore, numStates int) {
 			yield(searchProgress{job: c, statement: st, numStates: numStates})
 		})
-		defer tooling.SetSearchHandler(previousSearch)
+		defer func() {
+			tooling.SetPreviewHandler(previous)
+			tooling.SetSearchHandler(previousSearch)
+		}()
 		// A file that SOURCE runs can produce millions of results.
 		d.Player().OmitSourcedResults()
 		err := j(d)
