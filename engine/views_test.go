@@ -420,7 +420,7 @@ func (r *viewRun) checkLog(name string) {
 			Synced: n.isDown || e.LSN <= n.syncedLSN, Forced: e.Forced, Heuristic: e.Payload.IsHeuristic,
 			Detail: v.Detail, Content: v.Content, Uncommitted: v.Uncommitted && e.Raft != "",
 		}
-		want.Payload.InDoubt = view.List[uint64]{}
+		want.Payload.InDoubt, want.Payload.Raft = view.List[uint64]{}, view.RaftFacts{}
 		if v != want {
 			r.expect("WAL has what was appended", v, want)
 		}

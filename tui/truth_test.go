@@ -411,6 +411,9 @@ func (s *harness) labelFaults(screen string) (faults []string) {
 // focus.
 func (s *harness) headerFaults(header string) (faults []string) {
 	c, txn := s.m.driver.Sessions().Cluster(), s.m.displayedScene().Txn
+	if txn == 0 && strings.Contains(header, "Raft (") {
+		return nil // it names the cluster's variant of Raft
+	}
 	if txn == 0 {
 		return []string{"the header does not say that its settings are the defaults"}
 	}

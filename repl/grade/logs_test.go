@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"conclave/repl/lang"
 	"conclave/repl/session"
 )
 
@@ -41,7 +42,7 @@ func TestSubmissionCannotReplaceLogs(t *testing.T) {
 		}
 		// At the prompt, the cluster itself must be as the download is.
 		sess, _ := r.Open(session.Config{})
-		typed := strings.Replace(c.answer, "forged.sql", filepath.ToSlash(file), 1)
+		typed := strings.Replace(c.answer, "forged.sql", lang.Quote(filepath.ToSlash(file)), 1)
 		typeAtPrompt(t, sess, typed)
 		_, check, _ := strings.Cut(c.rubric, "leads\n")
 		if hasPassed := typeAtPrompt(t, sess, check).Error == nil; hasPassed != (c.score == 1) {

@@ -157,7 +157,7 @@ func (r *observedRun) raftTables() (got, want []string) {
 			follows := g.Leader != "" && v.Role != view.RoleLeader && v.Role != view.RoleDown
 			timer := onlyIf(v.Deadline != 0, time.Duration(v.Deadline-cluster.Now()).String())
 			want = append(want, row(g.Range, v.Node, v.Role, v.Term, v.Commit, v.FirstIndex, strings.Join(terms, ","),
-				onlyIf(follows, v.Match), v.Votes, v.VotedFor, timer))
+				onlyIf(v.Role != view.RoleLeader, v.Next), onlyIf(follows, v.Match), v.Votes, v.VotedFor, timer))
 		}
 	}
 	for _, v := range cluster.ReplicaViews("") {

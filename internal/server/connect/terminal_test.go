@@ -16,7 +16,7 @@ import (
 func TestOutputIsThatOfLocalPrompt(t *testing.T) {
 	for _, script := range []string{
 		"PUT a 1\nBEGIN\nPUT a 2; PUT z \"\\x1b[2J\"\nSAVEPOINT s\nINCR a\nROLLBACK TO s\nLOCK k\nLOCKS\nCOMMIT\nSCAN\nCHECK\n",
-		"\ufeffMSET a 1 z 2\r\n# a comment\n\nMGET a z\nHELP LOCK\nVERSIONS a\nKILL n3\nRECOVER n3\nGET z",
+		"\ufeffMSET a 1 z 2\r\n# a comment\n\nMGET a z\nHELP LOCK\nSET gc on\nVERSIONS a\nKILL n3\nRECOVER n3\nGET z",
 		"BEGIN\nSET TRANSACTION ISOLATION LEVEL SERIALIZABLE\nGET a FOR UPDATE\nCOMMIT AND CHAIN\nROLLBACK\nQUIT\nGET a\n",
 		"PUT a 1\nPUT a a+1\nINCR a; GET a\nPUT b 1\n",
 		"PUTT a 1\nGET a\n",
