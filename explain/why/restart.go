@@ -78,7 +78,7 @@ func (r *Restart) verb(past, infinitive string) string {
 }
 
 func (r *Restart) describeLoss() string {
-	text := fmt.Sprintf("The crash lost %s's memory, with its locks and buffered writes", r.Node)
+	text := fmt.Sprintf("The crash lost %s's memory, with any locks and buffered writes", r.Node)
 	switch {
 	case r.NumLost > 0:
 		text += ", and " + phrase.Count(r.NumLost, "unsynced log record")
@@ -229,8 +229,8 @@ func DescribeReplay(r tooling.Restart) string {
 	return replayed
 }
 
-// Details returns clauses on the end of the log that the node has dropped, and on the transactions that have
-// restarted in doubt. isBrief selects shorter ones.
+// Details returns clauses on the end of the log that the node has dropped, on the transactions that have
+// restarted in doubt, and on the decisions that it has found as their coordinator. isBrief selects shorter ones.
 func (r *Restart) Details(isBrief bool) (clauses []string) {
 	unsynced := phrase.Count(r.NumLost, "unsynced record")
 	switch {
@@ -253,10 +253,13 @@ func (r *Restart) Details(isBrief bool) (clauses []string) {
 		case group.outcome == "":
 			clauses = append(clauses, txns+" restarted in doubt")
 		case isBrief:
-			clauses = append(clauses, txns+" in doubt, "+group.outcome)
+			clauses = append(clauses, txns+" in doubt, now "+group.outcome)
 		default:
 			clauses = append(clauses, txns+" restarted in doubt, and "+group.outcome)
 		}
+	}
+	if n := len(r.Decided); n > 0 && !isBrief {
+		clauses = append(clauses, "resent COMMIT for "+r.list(r.Decided, n))
 	}
 	return clauses
 }
