@@ -425,6 +425,13 @@ test("a run that was stored with its steps opens without them", async () => {
   assert.doesNotMatch((await screen().allTextContents()).join("\n"), /STEP (POINT|TIMER)/);
 });
 
+test("work that is marked as only reading is restored", async () => {
+  const { page, shows, notifies } = await profileWith("storage-4.json");
+  await page.goto(prompt);
+  await notifies("restored");
+  await shows("GET unwritten");
+});
+
 test("two tabs do not overwrite each other", async () => {
   const first = await newProfile();
   const second = await newTab(first.context);
