@@ -16,13 +16,15 @@ import (
 func TestOutputIsThatOfLocalPrompt(t *testing.T) {
 	for _, script := range []string{
 		"PUT a 1\nBEGIN\nPUT a 2; PUT z \"\\x1b[2J\"\nSAVEPOINT s\nINCR a\nROLLBACK TO s\nLOCK k\nLOCKS\nCOMMIT\nSCAN\nCHECK\n",
-		"\ufeffMSET a 1 z 2\r\n# a comment\n\nMGET a z\nHELP LOCK\nSET gc on\nVERSIONS a\nKILL n3\nRECOVER n3\nGET z",
+		"\ufeffMSET a 1 z 2\r\n# a comment\n\nMGET a z\nHELP LOCK\nVERSIONS a\nKILL n3\nRECOVER n3\nGET z",
 		"BEGIN\nSET TRANSACTION ISOLATION LEVEL SERIALIZABLE\nGET a FOR UPDATE\nCOMMIT AND CHAIN\nROLLBACK\nQUIT\nGET a\n",
 		"PUT a 1\nPUT a a+1\nINCR a; GET a\nPUT b 1\n",
 		"PUTT a 1\nGET a\n",
 	} {
 		want, wantErrors, wantCode := pipe(t, nil, script, repl.ColourAlways)
-		got, gotErrors, code := pipe(t, startServer(t, serverOptions{}).terminal("ann"), script, repl.ColourAlways)
+		server := startServer(t, serverOptions{})
+		server.terminal("bob").expect("SET gc off", "ok") // as at a local prompt
+		got, gotErrors, code := pipe(t, server.terminal("ann"), script, repl.ColourAlways)
 		// The advice on how to go on differs, and a terminal cannot go back.
 		wantErrors = strings.ReplaceAll(wantErrors, "-:2: fix: BACK; INCR a 1\n", "")
 		wantErrors, _, _ = strings.Cut(wantErrors, "conclave: ")

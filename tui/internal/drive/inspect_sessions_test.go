@@ -483,6 +483,14 @@ func (in *inspection) isOnACard(note string) bool {
 	return len(in.d.caption.lines) == 0 && slices.ContainsFunc(in.s.Nodes, hasNote)
 }
 
+// hasOtherRecoverOf reports whether a statement of the latest step, other than that of r, has restarted a node by name.
+func (in *inspection) hasOtherRecoverOf(node string, r *session.Result) bool {
+	results := in.d.recentResults
+	return slices.ContainsFunc(results[max(0, len(results)-in.d.numStepResults):], func(other *session.Result) bool {
+		return other != r && isRecoveryOfOneNode(other) && other.Restarts[0].Node == node
+	})
+}
+
 // wantReplay returns the answer to a RECOVER from the cards' notes, which are checked against the
 // trace.
 func (in *inspection) wantReplay(r *session.Result) string {
@@ -496,7 +504,7 @@ func (in *inspection) wantReplay(r *session.Result) string {
 		notes := where(n.Story, func(note string) bool {
 			return strings.Contains(note, "replayed")
 		})
-		if len(notes) != 1 {
+		if len(notes) != 1 || in.hasOtherRecoverOf(n.Name, r) {
 			continue
 		}
 		_, records, _ := strings.Cut(notes[0], "replayed ")
