@@ -37,7 +37,7 @@ var privilegeTable = map[privilege]string{
 		RESET / SPLIT m / LEAD a ON n1 / MOVE a TO n2 / ADD NODE / REBALANCE / REMOVE NODE n3 / PLACE ORACLE ON n2 /
 		LOGS 1 | 1 | 1 / SET mode locking / BACKUP / FAULT conflict / FAULT CLEAR /
 		PUT t 1 / DELETE t/1 / MSET a 1 t@i/1 2 / INCR "t#/k" / CPUT t/1 1 2 / PUT "#advisory/1" 1`,
-	nobody: `BACK / CLUSTER NODES 5 / USE bob / AWAIT bob / LOAD transfer / PLAY r1(a) / SCHEDULE r1(a) / SAY hello / PAUSE /
+	nobody: `BACK / SPREAD / CLUSTER NODES 5 / USE bob / AWAIT bob / LOAD transfer / PLAY r1(a) / SCHEDULE r1(a) / SAY hello / PAUSE /
 		ASK ANSWER 1 / EXPECT 1 / LESSON / EXERCISE / SCORE / DASHBOARD / SOURCE a.kv / IMPORT a.csv / SAVE a.kv / EXPLORE a.kv /
 		COMPARE a.kv / DIAGRAM TO a.svg / TIMELINE TO a.svg / BACKUP a / PREPARE p / COMMIT PREPARED p / SAGA s / DO PUT a 1 /
 		WHEN s OFF / ENLIST p op / UNACKNOWLEDGED / AFTER 1h KILL victim / AFTER 1h BEGIN / AFTER 1h LOCK a`,
