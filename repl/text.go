@@ -163,6 +163,12 @@ func (t *Text) appendSuccess(dst []byte, r *session.Result) []byte {
 	case r.Outcome == "rolledback":
 		return t.appendSummaryLine(dst, label{plain, "rolled back"}, r, notes)
 	}
+	return t.appendOK(dst, r, notes)
+}
+
+// appendOK appends a result that has no value, rows or text: "ok", its details, and the commit that the statement
+// has made by itself.
+func (t *Text) appendOK(dst []byte, r *session.Result, notes []string) []byte {
 	dst = t.appendSummaryLine(dst, label{green, "ok"}, r, notes)
 	for i, detail := range r.Told {
 		if i > 0 {
@@ -172,8 +178,9 @@ func (t *Text) appendSuccess(dst []byte, r *session.Result) []byte {
 	if _, isSpread := r.Stmt.(lang.Spread); isSpread {
 		return t.appendDetail(dst, r.Subject+" "+commitSummary(r.Auto.CommitTS, r.Auto.Phases, r.Auto.Participants))
 	}
-	_, step := r.Stmt.(lang.Do)
-	if (r.Imported != nil || step && r.Told != nil) && r.Auto.CommitTS != 0 {
+	_, isDo := r.Stmt.(lang.Do)
+	reportsCommit := r.Imported != nil || (isDo && r.Told != nil)
+	if reportsCommit && r.Auto.CommitTS != 0 {
 		summary := commitSummary(r.Auto.CommitTS, r.Auto.Phases, r.Auto.Participants)
 		dst = t.appendDetail(dst, r.Txn+" "+summary)
 	}
