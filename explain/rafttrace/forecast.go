@@ -14,7 +14,8 @@ import (
 type Candidate struct {
 	Node   string
 	IsDown bool
-	Last   view.EntryID // of its log; zero if it has none
+	// Last is the last entry of the candidate's log. It is zero if the log is empty.
+	Last   view.EntryID
 	CanWin bool
 
 	// Each voter is in one of these lists, unless the candidate is down. Votes includes the candidate. The answers of
@@ -67,9 +68,10 @@ func Group(c *engine.Cluster, name string) *view.Raft {
 
 // forecaster has what a forecast depends on.
 type forecaster struct {
-	group       *view.Raft
-	voters      []view.RaftReplica
-	sides       [][]string // of a partition
+	group  *view.Raft
+	voters []view.RaftReplica
+	// sides has the nodes on each side of a network partition.
+	sides       [][]string
 	links       []view.Link
 	missingRule safety.Rule
 }

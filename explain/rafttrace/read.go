@@ -13,18 +13,21 @@ const recordSnapshot = "SNAPSHOT"
 
 // reader turns the trace of a group into events.
 type reader struct {
-	group      *view.Raft
-	events     []Event
-	replicas   map[string]*replica
-	votes      map[uint64]*Vote // by the number of their message
+	group    *view.Raft
+	events   []Event
+	replicas map[string]*replica
+	// votes maps the number of a message that carries a vote to that vote.
+	votes      map[uint64]*Vote
 	numAppends int
 }
 
 // replica is what the trace has shown of a replica's elections so far.
 type replica struct {
-	campaign      *Campaign // its latest
-	win           *Win      // its latest
-	transferredBy string    // the sender of a TimeoutNow that it has not acted on
+	// campaign is the replica's latest campaign, and win its latest victory. Either may be nil.
+	campaign *Campaign
+	win      *Win
+	// transferredBy is the sender of a TimeoutNow that the replica has not acted on.
+	transferredBy string
 }
 
 // readAll returns the events of all elections in a trace.

@@ -17,7 +17,8 @@ var decimalPattern = lazy.Regexp(`^-?(0|[1-9][0-9]{0,37})\.[0-9]{1,38}$`)
 
 // kindOf returns the kind that represents a cell without loss: 007 is TEXT.
 func kindOf(cell string) types.Kind {
-	switch n, err := strconv.ParseInt(cell, 10, 64); {
+	n, err := strconv.ParseInt(cell, 10, 64)
+	switch {
 	case err == nil && strconv.FormatInt(n, 10) == cell:
 		return types.Int
 	case strings.EqualFold(cell, "true") || strings.EqualFold(cell, "false"):

@@ -34,7 +34,8 @@ type durableState struct {
 	restarts     int          // the number of START records replayed
 	splits       []*wal.Split // the splits replayed, which the range directory may lack
 	numReplayed  int          // the records after the checkpoint
-	redone       []base.TxnID // of the COMMITTED records replayed after a crash
+	// redone has the transactions whose COMMITTED records were replayed after a crash.
+	redone []base.TxnID
 }
 
 // format initializes the disk of a new node with a checkpoint of its ranges and an empty WAL.
