@@ -10,7 +10,7 @@ import (
 // is idempotent by design leaves a sign in its first attempt, and passes:
 //
 //	SET n = n + pending, pending = 0                                  it empties another input
-//	SET n = n + (SELECT sum(x) FROM queue); DELETE FROM queue         it deletes the rows of an input
+//	SET n = n + (SELECT count(*) FROM queue); DELETE FROM queue       it deletes the rows of an input
 //	SET n = CASE WHEN paid THEN n ELSE n - 30 END, paid = true        it sets a column that the CASE tests
 
 // mayChangeAgain reports whether an assignment of w repeats arithmetic on its own column, without such a sign.
@@ -34,6 +34,9 @@ func (w *write) computesFromOld(a assignment) bool {
 			continue
 		}
 		start, end := a.value.expressionAround(i)
+		if a.value.isAt(i, "||") && !w.mayAppend(a.value[start:end], a.column) {
+			continue
+		}
 		if slices.ContainsFunc(uses, func(use int) bool { return start <= use && use < end }) {
 			return true
 		}
@@ -41,19 +44,33 @@ func (w *write) computesFromOld(a assignment) bool {
 	return false
 }
 
-// isArithmeticAt reports whether term i is an arithmetic operator, or appends to its operand. The minus of
-// data - 'key' is neither: it removes a field from JSON. A || counts only before a constant, since it may merge objects.
+// isArithmeticAt reports whether term i is an arithmetic operator, or concatenates its operands. The minus of
+// data - 'key' is neither: it removes a field from JSON.
 func (ts terms) isArithmeticAt(i int) bool {
 	isBeforeConstant := i+1 < len(ts) && ts[i+1].isConstant
 	switch {
 	case ts.isAt(i, "-") && isBeforeConstant:
 		return startsWithNumber(ts[i+1].text)
-	case ts.isAt(i, "||"):
-		return isBeforeConstant && changesOperand("||", ts[i+1].text)
 	case ts.isAt(i, "concat", "concat_ws"):
 		return ts.isAt(i+1, "(")
 	}
-	return ts.isAt(i, "+", "-", "*", "/", "^")
+	return ts.isAt(i, "+", "-", "*", "/", "^", "||")
+}
+
+// mayAppend reports whether a chain of || in w can make a column longer each time. It cannot if an operand is a JSON
+// object, since a merge of objects is idempotent, or if all the other operands are empty constants.
+func (w *write) mayAppend(chain terms, column string) (result bool) {
+	for _, operand := range chain.split("||") {
+		operand = w.resolve(operand.core()).core()
+		constant, isConstant := constantOf(operand)
+		if isJSONObject(constant) || operand.has("jsonb_build_object") {
+			return false
+		}
+		isEmpty := isConstant && !changesOperand("||", constant)
+		isOwn := operand.isColumn(column) && w.usesOld(operand, column)
+		result = result || (!isEmpty && !isOwn)
+	}
+	return result
 }
 
 // expressionBounds has the words at which an arithmetic expression ends.
@@ -75,10 +92,13 @@ func (ts terms) expressionAround(i int) (start, end int) {
 
 // neutralizes reports whether e, a write of the first attempt, has emptied another input of an assignment of w, or
 // has set a column that its CASE tests. An input that the attempt also fills does not count, since the retry fills it
-// again.
+// again. Nor does an input that makes the result NULL, as the sum of no rows does.
 func (p pair) neutralizes(e, w *write, a assignment) bool {
+	sources := w.withSources(a.value)
+	replacesNull := sources.has("coalesce", "case")
 	if e.verb == "delete" {
-		return w.withSources(a.value).readsTable(e.table) && !insertsInto(p.first.writes, e.table)
+		mayBeNull := a.value.has("select") && !replacesNull && !sources.has("count")
+		return sources.readsTable(e.table) && !insertsInto(p.first.writes, e.table) && !mayBeNull
 	}
 	isInputOf := func(expression terms, column string) bool {
 		isOfSameRow := e.table == w.table && column != a.column && p.hitsSameRow(e, w) != no
@@ -86,8 +106,9 @@ func (p pair) neutralizes(e, w *write, a assignment) bool {
 	}
 	for _, set := range e.assignments() {
 		isEmptied := e.empties(set) && isInputOf(a.value, set.column) && p.first.onlyEmpties(e.table, set.column)
+		mayBeNull := e.assignsNull(set) && !replacesNull
 		isTested := slices.ContainsFunc(a.value.caseTests(), func(test terms) bool { return isInputOf(test, set.column) })
-		if isEmptied || isTested {
+		if (isEmptied && !mayBeNull) || isTested {
 			return true
 		}
 	}
@@ -131,7 +152,13 @@ func (w *write) empties(a assignment) bool {
 		return false
 	}
 	number, err := strconv.ParseFloat(value[0].text, 64)
-	return value[0].isNull || value[0].is("null") || (err == nil && number == 0)
+	return w.assignsNull(a) || (err == nil && number == 0)
+}
+
+// assignsNull reports whether an assignment of w sets its column to NULL.
+func (w *write) assignsNull(a assignment) bool {
+	value := w.resolve(a.value).core()
+	return len(value) == 1 && (value[0].isNull || value[0].is("null"))
 }
 
 // caseTests returns the conditions of each CASE in the terms, and the operand of CASE x WHEN.

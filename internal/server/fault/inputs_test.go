@@ -24,7 +24,12 @@ func TestRepeatedArithmetic(t *testing.T) {
 			set("n = CASE WHEN n IS NOT NULL THEN n ELSE 0 END - 30"),
 			set("n = jsonb_set(n, '{k}', to_jsonb((n->>'k')::int + 1))"),
 			"INSERT INTO t VALUES (1, 5) ON CONFLICT (id) DO UPDATE SET n = t.n + excluded.n",
+			"INSERT INTO t VALUES (1, 'x') ON CONFLICT (id) DO UPDATE SET s = t.s || excluded.s",
+			set("s = s || note"), set("s = note || s"), set("s = s || '' || 'x'"), set("s = s || to_char(n, '99')"),
 			"WITH w AS (" + set("n = n - 30") + ") SELECT 1",
+			// The emptied input makes the column NULL.
+			set("n = n + (SELECT sum(x) FROM queue)") + "; DELETE FROM queue WHERE id > 0",
+			set("n = n + pending, pending = NULL"), set("n = n + pending, pending = $3"),
 			// The first attempt changes an input, but does not empty it.
 			set("n = n - fee, fee = 1"), set("n = n - fee, fee = $1"), set("n = n - fee, other = 0"),
 			set("n = n - fee") + "; UPDATE t SET fee = 0 WHERE id = 2",
@@ -42,6 +47,9 @@ func TestRepeatedArithmetic(t *testing.T) {
 			set("n = CASE WHEN n < now() - interval '1 hour' THEN now() ELSE n END"),
 			set("n = (SELECT sum(n * price) FROM items)"),
 			set(`doc = doc || '{"a": 1}' || jsonb_build_object('b', 2)`), set("s = first || ' ' || last"),
+			set(`doc = coalesce(doc, '{}') || CAST('{"a": 1}' AS jsonb)`), set(`doc = '{"a": 1}' || doc`), set("s = s || ''"),
+			`INSERT INTO t (id, doc) VALUES (1, '{"a": 1}') ON CONFLICT (id) DO UPDATE SET doc = t.doc || excluded.doc`,
+			set("n = n + (SELECT count(*) FROM queue)") + "; DELETE FROM queue WHERE id > 0",
 			set("n = n + pending, pending = 0"), set("n = n + pending, pending = $2"),
 			set("n = n + coalesce(t.pending, 0), pending = $3"), set("n = n + pending, pending = '0.00'::numeric"),
 			set("n = n + coalesce(pending, 0)") + "; " + set("pending = NULL"),
