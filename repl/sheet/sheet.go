@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -54,8 +55,9 @@ func Read(src []byte, o Options) (*Table, *Error) {
 	}
 	names := make([]string, len(rows[0].Cells))
 	headed, err := hasHeader(rows, o)
-	if err == nil && o.Header == "" {
-		err = checkNoLateHeader(rows, headed)
+	if o.Header == "" {
+		// A late header comes first: it shows that an ambiguous first line is a title, which no option can read.
+		err = cmp.Or(checkNoLateHeader(rows, headed), err)
 	}
 	if err != nil {
 		return nil, err

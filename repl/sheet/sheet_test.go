@@ -129,6 +129,7 @@ func TestInvalidFiles(t *testing.T) {
 		"PK\x03\x04...":               "0: this is a workbook",
 		"name,coins,x\n":              "0: the file has no values",
 		"ann,5\nbob,6\nann,7\n":       "3: ann is also on line 1.",
+		"Report,May\nid,a,b\nann,1,2": "2: this line looks like a header",
 		"ann,5\n,6\n":                 "2: there is no key before 6.",
 		"ann,5\nbob,6,7\n":            "2: 3 cells here, and 2 in the first row: bob, 6, 7.",
 		"id,name,\n1,Ann,x\n":         "2: 3 cells here, and 2 in the first row",
