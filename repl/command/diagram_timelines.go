@@ -34,7 +34,7 @@ func drawTimelines(
 	collect := func() {
 		c := runner.Sessions.Cluster()
 		names := runner.Sessions.Tooling().TxnNamer()
-		for _, t := range txns.Read(c.Trace(0), c.History(), runner.Sessions.Owner, names).Overlapping() {
+		for _, t := range txns.Read(c, c.Trace(0), c.History(), runner.Sessions.Owner, names).Overlapping() {
 			if text := t.Text(80); !isDrawn[text] {
 				isDrawn[text] = true
 				all = append(all, t)

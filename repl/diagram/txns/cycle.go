@@ -56,8 +56,8 @@ const (
 )
 
 // reaches returns, for some transactions, the start of a later one that is drawn with it although
-// they need not overlap: one that follows it in an anomaly, or waits for it after its client has
-// had a reply.
+// they need not overlap: one that follows it in an anomaly, retries it, or waits for it
+// after its client has had a reply.
 func (r *Run) reaches() map[*txn]uint64 {
 	starts := map[*txn]uint64{}
 	link := func(from, to *txn) {
@@ -71,6 +71,9 @@ func (r *Run) reaches() map[*txn]uint64 {
 				link(r.byID[e.From], r.byID[e.To])
 			}
 		}
+	}
+	for _, t := range r.txns {
+		link(t.retryOf, t)
 	}
 	for _, s := range r.steps {
 		for _, id := range s.blockers {

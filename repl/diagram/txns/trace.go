@@ -31,6 +31,8 @@ type txn struct {
 	isPrepared   bool   // by PREPARE name, so it survives its coordinator
 	hasWritten   bool
 	steps        []*step
+	// retryOf is the first attempt if the transaction is a retry, and the trace has that attempt. Otherwise it is nil.
+	retryOf *txn
 
 	recorded *engine.HistoryTxn // nil if it is not in the history
 	nextOp   int                // the first of recorded.Ops that no step has been matched with
@@ -113,6 +115,9 @@ func (r *Run) observe(e *engine.TraceView) {
 	case t == nil || !t.isOpen():
 	case e.EventKind() == engine.TraceSubmit:
 		t.request = newRequest(e)
+		if t.retryOf != nil && !t.isExplicit {
+			t.request.text += " (retry)"
+		}
 	case e.EventKind() == engine.TraceWait && t.request != nil && t.request.neverWaits:
 	case e.EventKind() == engine.TraceWait:
 		r.observeWait(t, e)
@@ -141,6 +146,7 @@ func (r *Run) observe(e *engine.TraceView) {
 func (r *Run) begin(e *engine.TraceView) *txn {
 	t := &txn{id: e.Txn, name: r.names.Short(e.Txn), node: e.Node, began: e.Seq, ended: stillOpen}
 	t.index, t.recorded = len(r.txns), r.recorded[t.id]
+	t.retryOf = r.byID[r.firstAttempt(t.id)]
 	r.byID[t.id], r.txns = t, append(r.txns, t)
 	return t
 }
@@ -151,8 +157,15 @@ func (r *Run) observeStart(t *txn, e *engine.TraceView) {
 	case t == nil:
 		r.begin(e)
 	case len(t.steps) == 0: // otherwise the start is renewed, which the history reflects
-		r.add(t, timeline.Begin, "BEGIN", t.describeStart(e.Timestamp()))
+		r.add(t, timeline.Begin, t.beginText(), t.describeStart(e.Timestamp()))
 	}
+}
+
+func (t *txn) beginText() string {
+	if t.retryOf != nil {
+		return "BEGIN RETRY"
+	}
+	return "BEGIN"
 }
 
 // describeStart returns what a transaction reads from.

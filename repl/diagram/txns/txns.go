@@ -4,7 +4,8 @@
 // The trace gives the order of the statements and their waits. The history gives the versions that
 // they read, and the dependency cycles. Transactions that overlap in time, directly or through
 // others, form a group, and each group is one timeline. A stale read joins the group of the write
-// that it missed, and a statement that of the in-doubt transaction that it waits for.
+// that it missed, a statement that of the in-doubt transaction that it waits for, and a retry that
+// of its first attempt.
 package txns
 
 import (
@@ -27,21 +28,26 @@ const (
 
 // Run holds the transactions that a trace contains.
 type Run struct {
-	history  *engine.History // may be nil
-	owner    func(txn uint64) string
-	names    txnname.Namer
-	recorded map[uint64]*engine.HistoryTxn // the history of the transactions in the trace
-	byID     map[uint64]*txn
-	txns     []*txn // in order of their start
-	steps    []*step
-	remarks  []*step       // the steps of no transaction
-	installs *installIndex // nil unless all groups are drawn
+	history *engine.History // may be nil
+	owner   func(txn uint64) string
+	names   txnname.Namer
+	// firstAttempt returns the first attempt of a retry, or 0 for any other transaction.
+	firstAttempt func(txn uint64) uint64
+	recorded     map[uint64]*engine.HistoryTxn // the history of the transactions in the trace
+	byID         map[uint64]*txn
+	txns         []*txn // in order of their start
+	steps        []*step
+	remarks      []*step       // the steps of no transaction
+	installs     *installIndex // nil unless all groups are drawn
 }
 
-// Read collects the transactions that begin in trace. history may be nil. owner returns the session
-// that began a transaction, or "".
-func Read(trace []engine.TraceView, history *engine.History, owner func(uint64) string, names txnname.Namer) *Run {
-	r := &Run{history: history, owner: owner, names: names, byID: map[uint64]*txn{}}
+// Read collects the transactions that begin in trace, which is a part of the trace of c. history may be nil. owner
+// returns the session that began a transaction, or "".
+func Read(
+	c *engine.Cluster, trace []engine.TraceView, history *engine.History, owner func(uint64) string, names txnname.Namer,
+) *Run {
+	r := &Run{history: history, owner: owner, names: names, firstAttempt: c.Tooling().FirstAttempt}
+	r.byID = map[uint64]*txn{}
 	r.indexHistory(trace)
 	for i := range trace {
 		r.observe(&trace[i])

@@ -122,9 +122,24 @@ func (w *recorder) record(r *session.Result) {
 				add(e.Txn, e.Statement() == "COMMIT")
 			}
 		}
-	case !r.Resumed && (row.Group == lang.GroupData || row.Does.Has(trait.Transactional)):
+	case r.Resumed && !w.isNewRetry(id): // it was recorded when it began to wait
+	case row.Group == lang.GroupData || row.Does.Has(trait.Transactional):
 		add(id, isLock || row.Does.Has(trait.Writes))
 	}
+}
+
+// isNewRetry reports whether a transaction is a retry of which no statement has been recorded. An autocommit statement
+// that has waited in one transaction can end in such a retry.
+func (w *recorder) isNewRetry(txn uint64) bool {
+	if w.sess.Cluster().Tooling().FirstAttempt(txn) == 0 {
+		return false
+	}
+	for _, s := range slices.Backward(w.stmts) {
+		if s.txn == txn || s.txn == 0 {
+			return s.txn == 0
+		}
+	}
+	return true
 }
 
 // transaction is what the recorded statements say about one transaction.

@@ -193,3 +193,19 @@ func TestTitleOmitsStatementsOfBusySession(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestRetryAfterAWaitIsDrawn(t *testing.T) {
+	const setup = "CREATE TABLE t (id INT PRIMARY KEY, n INT); INSERT INTO t VALUES (1, 1);\nSET mode pessimistic\n"
+	for _, write := range []string{"INCR bob 1", "UPDATE t SET n = n + 1 WHERE id = 1"} {
+		h := mustDraw(t, "retry", setup+"a: BEGIN; "+write+";\nb: "+write+";\na: COMMIT\n", 0)
+		var attempts []string
+		for _, page := range h.Pages {
+			if len(page.Said) == 1 && strings.HasPrefix(page.Said[0], "b: ") {
+				attempts = append(attempts, page.Text(80))
+			}
+		}
+		if len(attempts) != 2 || !strings.Contains(attempts[1], "commit point") {
+			t.Errorf("%s: want an attempt that aborts and one that commits, got:\n%s", write, h.Text(80))
+		}
+	}
+}

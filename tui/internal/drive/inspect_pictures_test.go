@@ -272,7 +272,7 @@ func (in *inspection) checkPictures() {
 
 func (in *inspection) wantTimeline() *timeline.Timeline {
 	read := func(trace []engine.TraceView, history *engine.History) *txns.Run {
-		return txns.Read(trace, history, in.d.sess.Owner, in.d.namer())
+		return txns.Read(in.c, trace, history, in.d.sess.Owner, in.d.namer())
 	}
 	switch {
 	case in.d.currentView() == viewTimeline:

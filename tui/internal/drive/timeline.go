@@ -154,5 +154,5 @@ func (b *sceneBuilder) noteLostStarts(t *timeline.Timeline, missing []uint64) {
 // trace still has every event. history may be nil.
 func (b *sceneBuilder) readRun(n int, history *engine.History) (run *txns.Run, isTraceWhole bool) {
 	events, isTraceWhole := b.c.Tooling().TraceOfKinds(n, txns.Kinds, txns.RepeatedKinds)
-	return txns.Read(events, history, b.driver.sess.Owner, b.driver.namer()), isTraceWhole
+	return txns.Read(b.c, events, history, b.driver.sess.Owner, b.driver.namer()), isTraceWhole
 }

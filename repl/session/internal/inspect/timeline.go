@@ -47,7 +47,7 @@ func (in *Inspector) Timeline(x *stmt.Call, st lang.Timeline) *result.Error {
 }
 
 func (in *Inspector) findTimeline(st lang.Timeline) (*timeline.Timeline, *result.Error) {
-	run := txns.Read(in.Cluster.Trace(0), in.Cluster.History(), in.Owner, in.TxnNames)
+	run := txns.Read(in.Cluster, in.Cluster.Trace(0), in.Cluster.History(), in.Owner, in.TxnNames)
 	if !st.HasTxn {
 		if t := run.Latest(); t != nil {
 			return t, nil
