@@ -150,6 +150,9 @@ func (q *inquiry) decode(dec *codec.Decoder) {
 // placeDecoded places the intents and read intents of a decoded prepared transaction. It returns
 // false if they conflict with another transaction's, or contain a duplicate.
 func (p *Participant) placeDecoded(t *txn) bool {
+	if t.prepare.HasNoIntents {
+		return true
+	}
 	p.writeRecords = p.writeRecords[:0]
 	for i := range t.prepare.Writes {
 		key := t.prepare.Writes[i].Key

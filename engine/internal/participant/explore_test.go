@@ -9,6 +9,7 @@ import (
 	"conclave/engine/internal/effect"
 	"conclave/engine/internal/msg"
 	"conclave/engine/internal/ranges"
+	"conclave/engine/safety"
 )
 
 // withLocks returns a participant in which T1 and T2 share the lock on a, and T1 has locked b.
@@ -41,6 +42,26 @@ func TestDecodeLockHolders(t *testing.T) {
 		if DecodeState(d); (d.Done() == nil) != (name == "") {
 			t.Errorf("%q: the error is %v", name, d.Done())
 		}
+	}
+}
+
+// Without the rule held-locks, two transactions can be prepared on one key.
+func TestDecodePreparedWithoutIntents(t *testing.T) {
+	p := New(1, 1, base.Span{}, 1, 1)
+	l := effect.NewList(effect.Shared{
+		Directory: ranges.New(nil), Settings: &base.Settings{Inquiry: 1, Without: safety.HeldLocks},
+	})
+	for id := range base.TxnID(2) {
+		m := new(msg.Prepare)
+		m.Header = p.head(id+1, 2)
+		m.Start = 1
+		m.Writes = []base.Write{{Key: "a"}}
+		p.Receive(m, l)
+	}
+	d := codec.NewDecoder(p.AppendState(nil))
+	decoded := DecodeState(d)
+	if err := d.Done(); err != nil || len(decoded.preparedTxns()) != 2 {
+		t.Errorf("%d transactions are prepared; the error is %v", len(decoded.preparedTxns()), err)
 	}
 }
 
