@@ -289,9 +289,10 @@ func (t *Txn) lacksWrites(p *Participant, end *Ending) bool {
 }
 
 // IsMissingOnDisk reports whether the log of a crashed node lacks an unsynced record. The trace shows that only
-// once the node restarts, so it returns false without a cluster.
+// once the node restarts, so it returns false without a cluster. A record that has become durable after the crash is
+// not missing: the restart has read it, or a new leader has committed the entry from its own log.
 func (t *Txn) IsMissingOnDisk(r *Record) bool {
-	if t.Cluster == nil || !r.WasUnsynced {
+	if t.Cluster == nil || !r.WasUnsynced || r.IsDurable {
 		return false
 	}
 	log, _ := t.Cluster.Records(r.Node, 0)
