@@ -189,12 +189,16 @@ func chooseTxns(group []*txn, focus *txn, edges []edge) []*txn {
 }
 
 // assignColumns adds a column for each transaction, except that the autocommit statements of a
-// session share one.
+// session share one, and so do the attempts of a transaction.
 func (r *Run) assignColumns(tl *timeline.Timeline, txns []*txn) map[*txn]int {
 	columns, autocommit := map[*txn]int{}, map[string]int{}
 	for _, t := range txns {
 		session := r.owner(t.id)
-		if column, isShared := autocommit[session]; isShared && !t.isExplicit {
+		column, isShared := columns[t.retryOf]
+		if !isShared && !t.isExplicit {
+			column, isShared = autocommit[session]
+		}
+		if isShared {
 			columns[t] = column
 			tl.Actors[column] += ", " + t.name
 			continue
