@@ -21,7 +21,7 @@ func savedScript(t *testing.T, config Config, text string) (string, Result) {
 	return written["it.kv"], r
 }
 
-const savedHeader = "# A saved conclave run: each statement with its result. Format 7.\n"
+const savedHeader = "# A saved conclave run: each statement with its result. Format 8.\n"
 
 func TestSaveWritesConfigAsCluster(t *testing.T) {
 	flags := Config{Nodes: 4, Seed: 9, Splits: []string{"b", "c x", "d"}}

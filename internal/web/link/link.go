@@ -2,7 +2,7 @@
 //
 // Everything is in the fragment, which a browser does not send to the host:
 //
-//	#run=dash+talk.kv&format=7&file=talk.kv:eJwLCA1RSFQw5AIACNQB1g
+//	#run=dash+talk.kv&format=8&file=talk.kv:eJwLCA1RSFQw5AIACNQB1g
 //
 // run is the command line, with + between its percent-encoded arguments. format names the rules
 // under which the files are run and imported; see package saveformat. Each file is a

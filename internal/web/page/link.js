@@ -6,7 +6,7 @@ const maxBytes = 1_000_000;
 const maxCommandBytes = 2000;
 
 /** The format of new links, which is saveformat.Latest in Go. */
-export const latestFormat = 7;
+export const latestFormat = 8;
 
 const damaged = "This link is damaged. It may have been cut off: ask for it again.";
 const tooNew = "This link needs a newer version of this site.";

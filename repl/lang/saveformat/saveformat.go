@@ -4,11 +4,11 @@
 // statements do. So each statement has a [Number], the format whose rules apply to it, and the code that a
 // correction has changed asks [Number.Has] whether to behave as before:
 //
-//	# A saved conclave run: each statement with its result. Format 7.
-//	CLUSTER NODES 3 SEED 1 => OK       the rules of format 7, by the header
+//	# A saved conclave run: each statement with its result. Format 8.
+//	CLUSTER NODES 3 SEED 1 => OK       the rules of format 8, by the header
 //	# Rules of format 4.
 //	SAGA CANCEL => ROLLEDBACK          the rules of format 4, which include UncheckedCommits
-//	# Rules of format 7.
+//	# Rules of format 8.
 //	PUT a 1 => OK
 package saveformat
 
@@ -17,7 +17,7 @@ type Number uint8
 
 const (
 	// Latest is the format that SAVE writes. Its rules are today's.
-	Latest Number = 7
+	Latest Number = 8
 	// Unnumbered is the format of a link, or of an exercise's work in a browser, that has no number.
 	Unnumbered Number = 6
 )
