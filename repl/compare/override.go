@@ -66,12 +66,16 @@ func (t *settingTracker) beforeStatement(s *session.Sessions, st lang.Stmt) {
 }
 
 func (t *settingTracker) onResult(s *session.Sessions, res *session.Result) {
+	if lang.ReplaysRun(res.Stmt) {
+		t.assign(t.read(s), locationOf(res))
+		return
+	}
 	switch st := res.Stmt.(type) {
 	case lang.Set:
 		if res.Error == nil && slices.Contains(lang.AssignedNames(st), t.name) {
 			t.onSet(s, st, res)
 		}
-	case lang.Cluster, lang.Back, lang.Spread:
+	case lang.Cluster:
 		t.assign(t.read(s), locationOf(res))
 	case lang.Load:
 		t.use(t.current)

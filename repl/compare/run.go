@@ -57,7 +57,8 @@ type run struct {
 	waiting      map[string]*response    // by session
 	began        time.Duration           // virtual time at which the current statement started
 	counting     bool                    // the current cluster has run a statement since collectStats
-	isGoingBack  bool                    // the current statement is a BACK, after which the cluster continues
+	isReplaying  bool                    // the current statement is a BACK or a SPREAD, after which the cluster continues
+	beforeSpread spreadStart
 	scriptLimits scriptrun.LimitTracker
 	numRead      int // the later commits are those of the current cluster
 }
@@ -138,7 +139,10 @@ func interruptOn(stop func() bool, s *session.Sessions) (cancel func()) {
 }
 
 func (r *run) onNext(st lang.Stmt) {
-	_, r.isGoingBack = st.(lang.Back)
+	r.isReplaying = lang.ReplaysRun(st)
+	if _, isSpread := st.(lang.Spread); isSpread {
+		r.beginSpread()
+	}
 	r.setting.beforeStatement(r.sessions, st)
 }
 
@@ -180,7 +184,7 @@ func (r *run) collectStats() {
 		r.endWait(name, time.Duration(c.Now()))
 	}
 	r.judgeCluster()
-	if !r.isGoingBack {
+	if !r.isReplaying {
 		r.checks = scriptrun.CheckSelector{}
 		r.setting.endOpenTxns()
 		r.earlyAborts.endCluster(r.sessions)
@@ -253,10 +257,33 @@ func (r *run) onResult(res *session.Result) {
 		r.limits = append(r.limits, warning.LimitsOfSet(verdict.Statement{Text: res.Statement}, res.Warnings)...)
 	}
 	// The restored cluster is collected even if no statement follows.
-	if r.isGoingBack {
-		r.isGoingBack = false
+	if r.isReplaying && lang.ReplaysRun(res.Stmt) {
+		r.isReplaying = false
+		if _, isSpread := res.Stmt.(lang.Spread); isSpread {
+			r.endSpread()
+		}
 		r.beforeStatement()
 	}
+}
+
+// spreadStart is the state of a run before a SPREAD.
+type spreadStart struct {
+	now     time.Duration
+	numRead int
+}
+
+// beginSpread takes the current cluster's costs out of the row. A row counts the work that BACK has undone,
+// but the run of a SPREAD replaces the original one.
+func (r *run) beginSpread() {
+	r.beforeSpread = spreadStart{time.Duration(r.sessions.Cluster().Now()), r.numRead}
+	r.addCounters(-1)
+}
+
+// endSpread adds the costs of the cluster that a SPREAD has left, and has its commits read again.
+func (r *run) endSpread() {
+	r.addCounters(1)
+	r.waited += time.Duration(r.sessions.Cluster().Now()) - r.beforeSpread.now
+	r.numRead = r.beforeSpread.numRead
 }
 
 // recordResponse adds a result to the row. It returns nil if the statement's results are not compared.

@@ -75,11 +75,12 @@ func (a *actions) note(r *session.Result) {
 		a.addJobOwner(r.Session)
 	case lang.When:
 		a.addJobOwner(st.Name)
-	case lang.Recover, lang.Heal, lang.KillClear: // noteRepairs judges these by their effect
 	case lang.Split:
 		a.hasDisturbed = true
 	default:
-		if row := lang.RowOf(st); row.Group == lang.GroupFault || row.Does.Has(trait.AdminOp) {
+		// noteRepairs judges a repair by its effect, and the crash of a client leaves the nodes alone.
+		does := lang.RowOf(st).Does
+		if does.Has(trait.Faults|trait.AdminOp) && !does.Has(trait.Repairs|trait.CrashesClient) {
 			a.hasDisturbed = true
 		}
 	}

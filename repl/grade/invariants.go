@@ -1,12 +1,12 @@
 package grade
 
 import (
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
+	"conclave/repl/session"
 )
 
 // A student's own INVARIANT would make the tasks' writes and CHECK fail, so it ends with the submission, unless
@@ -23,23 +23,17 @@ func (r *Rubric) asksForInvariant() bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(r.Tasks, func(t Task) bool { return slices.ContainsFunc(t.stmts, r.expectsViolation) })
+	return slices.ContainsFunc(r.Tasks, r.expectsViolation)
 }
 
-// expectsViolation reports whether st, or a statement of the file that it sources, expects the error INVARIANT.
-func (r *Rubric) expectsViolation(st lang.Statement) bool {
-	stmts := []lang.Statement{st}
-	if source, isSource := st.Node.(lang.Source); isSource {
-		path := source.File
-		if !filepath.IsAbs(path) {
-			path = filepath.Join(filepath.Dir(r.File), path)
+// expectsViolation reports whether a task expects the error INVARIANT, also in a file that it sources.
+func (r *Rubric) expectsViolation(t Task) bool {
+	for _, st := range lang.Walk(r.File, t.stmts, session.SourceLoader(readRubricFile)) {
+		if slices.Contains(expectedErrors(st), errcode.Invariant) {
+			return true
 		}
-		src, _ := readRubricFile(path) // an error fails the task when it runs
-		stmts, _ = lang.ParseFileFor(path, src, st.Names())
 	}
-	return slices.ContainsFunc(stmts, func(st lang.Statement) bool {
-		return slices.Contains(expectedErrors(st), errcode.Invariant)
-	})
+	return false
 }
 
 // expectedErrors returns the error codes that st names, if it is an expectation.

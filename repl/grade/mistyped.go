@@ -43,7 +43,7 @@ func (r *Rubric) checkComments(stmts []lang.Statement) error {
 			continue
 		}
 		isMerged := func(st lang.Statement) bool {
-			return st.Pos.Line >= line && r.taskAt(st.Pos.Line) == task && mayExpect(st)
+			return st.Pos.Line >= line && r.taskAt(st.Pos.Line) == task && r.mayExpect(st)
 		}
 		if slices.ContainsFunc(stmts, isMerged) {
 			return r.errorAt(line, "write a task marker as `%s`, on a line of its own. "+

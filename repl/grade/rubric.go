@@ -14,6 +14,7 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
 	"conclave/repl/result"
+	"conclave/repl/session"
 	"conclave/util/text/lazy"
 	"conclave/util/text/textfile"
 )
@@ -93,15 +94,12 @@ func ParseRubricFor(file string, src []byte, names nodename.Table) (*Rubric, err
 			st.Format = 0 // only the set-up can be a saved run
 		}
 		task := r.taskAt(st.Pos.Line)
-		_, isQuit := st.Node.(lang.Quit)
-		_, isBack := st.Node.(lang.Back)
+		if err := r.checkAllowed(st); err != nil {
+			return nil, err
+		}
 		switch {
-		case isQuit:
-			return nil, r.errorAt(st.Pos.Line, "a rubric cannot QUIT")
 		case st.Pos.Line < r.markerLine:
 			r.setup = append(r.setup, st)
-		case isBack:
-			return nil, r.errorAt(st.Pos.Line, "a rubric cannot go BACK after the submission")
 		case task >= 0:
 			r.Tasks[task].stmts = append(r.Tasks[task].stmts, st)
 		case isExpect(st):
@@ -112,7 +110,7 @@ func ParseRubricFor(file string, src []byte, names nodename.Table) (*Rubric, err
 		}
 	}
 	for i, t := range r.Tasks {
-		if !slices.ContainsFunc(t.stmts, mayExpect) {
+		if !slices.ContainsFunc(t.stmts, r.mayExpect) {
 			return nil, r.errorAt(t.line, "this task has no expectation: add one with =>")
 		}
 		if err := cmp.Or(r.checkVariables(t), r.readPatterns(&r.Tasks[i])); err != nil {
@@ -125,15 +123,56 @@ func ParseRubricFor(file string, src []byte, names nodename.Table) (*Rubric, err
 	return r, nil
 }
 
+// walk returns the statements that stmts can run. The web page does not look into sourced files, since a student
+// cannot correct the rubric of a link.
+func (r *Rubric) walk(stmts ...lang.Statement) (all []lang.Statement) {
+	var load lang.SourceLoader
+	if webpage.Current == nil {
+		load = session.SourceLoader(readRubricFile)
+	}
+	for _, st := range lang.Walk(r.File, stmts, load) {
+		all = append(all, st)
+	}
+	return all
+}
+
+// checkAllowed refuses a statement that would end the grading, or replace the student's run.
+func (r *Rubric) checkAllowed(outer lang.Statement) error {
+	for i, st := range r.walk(outer) {
+		_, isQuit := st.Node.(lang.Quit)
+		var problem string
+		switch {
+		case isQuit:
+			problem = "a rubric cannot QUIT"
+		case outer.Pos.Line < r.markerLine || !lang.ReplaysRun(st.Node):
+			continue
+		case lang.Keyword(st.Node) == "BACK":
+			problem = "a rubric cannot go BACK after the submission"
+		default:
+			problem = "a rubric cannot run " + lang.Keyword(st.Node) + " after the submission"
+		}
+		if i > 0 {
+			problem += ", also not through " + lang.Keyword(outer.Node)
+		}
+		return r.errorAt(outer.Pos.Line, "%s", problem)
+	}
+	return nil
+}
+
 // checkPrologue refuses a CHECK that cannot cost points, because it is in no task and the first task does not begin
 // with its expectation. The web page accepts it, since a student cannot correct the rubric of a link.
 func (r *Rubric) checkPrologue() error {
 	first := r.Tasks[0].stmts[0]
 	_, isPattern := r.patterns[first.Pos.Line]
 	for i, st := range r.prologue {
-		_, isCheck := st.Node.(lang.Check)
+		isCheck := slices.ContainsFunc(r.walk(st), func(inner lang.Statement) bool {
+			_, is := inner.Node.(lang.Check)
+			return is
+		})
+		// A scheduled CHECK fails the statement during which it runs, which can be one of a task.
+		_, isScheduled := st.Node.(lang.After)
 		isTested := i == len(r.prologue)-1 && isExpect(first) && !isPattern
-		if isCheck && !isTested && webpage.Current == nil {
+		if isCheck && !isScheduled && !isTested && webpage.Current == nil {
 			return r.errorAt(st.Pos.Line, "this CHECK is in no task, so it cannot cost points: move it below a line `%s`",
 				taskSyntax)
 		}
@@ -267,10 +306,11 @@ func isExpect(st lang.Statement) bool {
 	return is
 }
 
-// mayExpect reports whether a statement is an expectation, or runs a file that may have some.
-func mayExpect(st lang.Statement) bool {
+// mayExpect reports whether a statement is an expectation, or sources a file that has one or is not known.
+func (r *Rubric) mayExpect(st lang.Statement) bool {
+	all := r.walk(st)
 	_, isSource := st.Node.(lang.Source)
-	return isSource || isExpect(st)
+	return slices.ContainsFunc(all, isExpect) || (isSource && len(all) == 1)
 }
 
 // readMarkers finds the submission marker, the tasks and the hints.

@@ -31,6 +31,9 @@ type Row struct {
 	// not name those.
 	savedForm string
 
+	// keys says which keys the statement can access. It is ignored for a row with one of keylessTraits.
+	keys keyUse
+
 	syntax      *element   // the grammar after the keyword; nil for customSyntax
 	leaves      []*element // the leaves of syntax
 	competitors []*element // the possible second words of other statements with the same keyword

@@ -43,13 +43,13 @@ var sagaRows = []Row{
 		Text: "Lists the services with their state (running, " +
 			"waiting or stopped) and consumer offset.",
 		Example: "WHEN count PREFIX in/ DO INCR n; WHENS => name=count"},
-	{Form: "KILL session", Stmt: KillClient{},
+	{Form: "KILL session", Stmt: KillClient{}, Does: trait.CrashesClient,
 		Text: "Crashes the client of a session. Its open transaction keeps its locks until the " +
 			"keepalive expires. The session's next statement comes from a new client. If the name is " +
 			"that of a service, the service stops. On a server, it ends the terminal of that name, and rolls its " +
 			"transaction back at once.",
 		Example: "alice: BEGIN; LOCK bob; KILL alice; LOCKS => ROWS 1"},
-	{Form: "RECOVER service", Stmt: RecoverService{}, Does: Steps,
+	{Form: "RECOVER service", Stmt: RecoverService{}, Does: Steps | trait.Repairs,
 		Text:    "Restarts a service from its consumer offset.",
 		Example: "WHEN count PREFIX in/ DO INCR n; KILL count; RECOVER count"},
 	{Form: "ENLIST participant operation [payload]", Stmt: Enlist{},

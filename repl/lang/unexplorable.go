@@ -6,9 +6,7 @@ import (
 
 // WhyUnexplorable returns why a script with this statement cannot be explored, or "" if it can.
 func WhyUnexplorable(st Stmt) string {
-	if after, is := st.(After); is {
-		st = after.Then
-	}
+	st = Unscheduled(st)
 	if _, places := st.(Place); places {
 		return "EXPLORE cannot model a placed oracle or directory; conclave fuzz --subject topology " +
 			"tests them"

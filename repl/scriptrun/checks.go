@@ -25,10 +25,8 @@ type seenCheck struct {
 
 // Add must be called with each statement of the script, in order, and with the name of its session.
 func (c *CheckSelector) Add(name string, st lang.Stmt) {
-	if after, isScheduled := st.(lang.After); isScheduled {
-		if check, isCheck := after.Then.(lang.Check); isCheck {
-			st = check
-		}
+	if check, isCheck := lang.Unscheduled(st).(lang.Check); isCheck {
+		st = check
 	}
 	switch st := st.(type) {
 	case lang.Check:

@@ -50,7 +50,7 @@ type unendedTxn struct {
 
 // OnResult must be called with each result of the script, in order.
 func (t *LimitTracker) OnResult(s *session.Sessions, res *session.Result) {
-	if s.Cluster() != t.cluster && !replaysRun(res.Stmt) {
+	if s.Cluster() != t.cluster && !lang.ReplaysRun(res.Stmt) {
 		*t = LimitTracker{earlier: t.Limits()}
 	}
 	t.cluster = s.Cluster()
@@ -61,19 +61,10 @@ func (t *LimitTracker) OnResult(s *session.Sessions, res *session.Result) {
 	t.updateUnended(s, res)
 }
 
-// replaysRun reports whether st rebuilds the cluster from the statements that have run.
-func replaysRun(st lang.Stmt) bool {
-	switch st.(type) {
-	case lang.Back, lang.Spread:
-		return true
-	}
-	return false
-}
-
 // updateViolations compares the invariants with their states after the previous result.
 func (t *LimitTracker) updateViolations(res *session.Result) {
 	// An INVARIANT error is either expected, or a failure. BACK returns to a state that has been judged.
-	reports := replaysRun(res.Stmt) || (res.Error != nil && res.Error.Code == errcode.Invariant)
+	reports := lang.ReplaysRun(res.Stmt) || (res.Error != nil && res.Error.Code == errcode.Invariant)
 	var now []violation
 	hasChanged := false
 	for _, limit := range verdict.ViolatedInvariants(t.cluster) {
@@ -87,7 +78,7 @@ func (t *LimitTracker) updateViolations(res *session.Result) {
 	}
 	t.violations = now
 	// The commit of a resumed statement shows in the sums one result earlier than its error.
-	if reports && !hasChanged && !replaysRun(res.Stmt) {
+	if reports && !hasChanged && !lang.ReplaysRun(res.Stmt) {
 		t.markReported()
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"conclave/repl/course/syllabus"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/repl/result"
 	"conclave/repl/session"
 )
@@ -104,11 +105,8 @@ func (r *Runner) before(st lang.Stmt) {
 }
 
 func discardsCluster(st lang.Stmt) bool {
-	switch st := st.(type) {
-	case lang.Cluster, lang.Reset, lang.Back, lang.Spread, lang.Exercise:
-		return true
-	case lang.Lesson:
-		return !syllabus.IsList(st.Name)
+	if lesson, is := st.(lang.Lesson); is {
+		return !syllabus.IsList(lesson.Name)
 	}
-	return false
+	return lang.RowOf(st).Does.Has(trait.ReplacesCluster | trait.Replays)
 }

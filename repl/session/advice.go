@@ -11,7 +11,6 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
-	"conclave/repl/session/internal/stmt"
 	"conclave/sql/conn"
 	"conclave/util/text/phrase"
 )
@@ -138,16 +137,19 @@ func widenRepair(cluster *engine.Cluster, r *Result) {
 	if len(d.Plan) == 0 {
 		return
 	}
-	keys := keysOf(r.Stmt)
+	ops, mayAccessAny := AccessOf(r.Stmt)
+	if mayAccessAny {
+		return
+	}
 	// The node of a key can also coordinate, unless it is draining.
-	needsAnyNode := !d.Need.IsTxn && len(keys) > 0 && !cluster.Counters().HasRetiredNode
-	hasFurtherKeys := d.Need.IsTxn && len(keys) > 1
+	needsAnyNode := !d.Need.IsTxn && len(ops) > 0 && !cluster.Counters().HasRetiredNode
+	hasFurtherKeys := d.Need.IsTxn && len(ops) > 1
 	if !needsAnyNode && !hasFurtherKeys {
 		return
 	}
 	ranges := slices.Clone(d.Need.Ranges)
-	for _, key := range keys {
-		ranges = append(ranges, cluster.ReplicaViews(key)[0].Range)
+	for _, op := range ops {
+		ranges = append(ranges, cluster.ReplicaViews(op.Key)[0].Range)
 	}
 	d.Need.Ranges = slices.Compact(ranges)
 	d.Need.IsTxn = true
@@ -156,25 +158,6 @@ func widenRepair(cluster *engine.Cluster, r *Result) {
 	if d.Plan.HasRepair() {
 		errs.ReplaceDiagnosis(r.Error, d)
 	}
-}
-
-// keysOf returns the keys that a key-value statement names.
-func keysOf(st lang.Stmt) (keys []string) {
-	switch st := st.(type) {
-	case lang.MGet:
-		return st.Keys
-	case lang.Exists:
-		return st.Keys
-	case lang.MSet:
-		for _, pair := range st.Pairs {
-			keys = append(keys, pair.Key)
-		}
-		return keys
-	}
-	if op, isData := stmt.OpOf(st); isData {
-		return []string{op.Key}
-	}
-	return nil
 }
 
 // failedTxnError returns the error of a statement in the failed transaction of session c.

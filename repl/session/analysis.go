@@ -160,7 +160,7 @@ func (an analyzer) report(call *stmt.Call, found Explored) {
 
 // refuseUnexplorable returns an error if EXPLORE cannot model a setting of the session, or a statement of the script.
 func (an analyzer) refuseUnexplorable(file string, script []lang.Statement) *Error {
-	if err := refuseEnlist("EXPLORE", file, script); err != nil {
+	if err := refuseEnlist("EXPLORE", Script{file, script}, nil); err != nil {
 		return err
 	}
 	if _, why := an.unexplorableSetting(); why != "" {
@@ -230,7 +230,7 @@ func (an analyzer) compare(call *stmt.Call, st lang.Compare) *Error {
 	if len(syntaxErrs) > 0 {
 		return parseError(syntaxErrs)
 	}
-	if err := refuseEnlist("COMPARE", path, stmts); err != nil {
+	if err := refuseEnlist("COMPARE", Script{path, stmts}, SourceLoader(an.config.ReadFile)); err != nil {
 		return err
 	}
 	rows, text := an.config.Compare(Script{path, stmts}, st.Under, an.configFor(call), an.cancelled)

@@ -38,8 +38,8 @@ func (s *Sessions) chosenSettings() settings.Settings {
 // warnOfUnused names the user's SETs, CLUSTER and invariants, except those that the script or the
 // configurations of COMPARE replace anyway.
 func (an analyzer) warnOfUnused(call *stmt.Call, script Script, configurations []string) {
-	own := scriptSettings{readFile: an.config.ReadFile, sets: map[string]bool{}, visited: map[string]bool{}}
-	own.add(script, 0)
+	own := scriptSettings{sets: map[string]bool{}}
+	own.add(script, SourceLoader(an.config.ReadFile))
 	for _, name := range configurations {
 		setting, _ := lang.SettingOfConfig(name)
 		own.sets[setting] = true
@@ -139,13 +139,10 @@ type scriptSettings struct {
 	invariants   []string        // by name
 	hasCluster   bool
 	startsLesson bool // a lesson replaces the cluster and every setting
-
-	readFile func(path string) ([]byte, error)
-	visited  map[string]bool // by path
 }
 
-func (own *scriptSettings) add(script Script, depth int) {
-	for _, st := range script.Stmts {
+func (own *scriptSettings) add(script Script, load lang.SourceLoader) {
+	for _, st := range lang.Walk(script.File, script.Stmts, load) {
 		switch st := st.Node.(type) {
 		case lang.Quit:
 			return
@@ -162,24 +159,24 @@ func (own *scriptSettings) add(script Script, depth int) {
 			own.sets["latency"] = own.sets["latency"] || st.HasLatency
 		case lang.Lesson:
 			own.startsLesson = own.startsLesson || !syllabus.IsList(st.Name)
-		case lang.Source:
-			own.addFile(stmt.Path(Place{File: script.File}, st.File), depth+1)
 		}
 	}
 }
 
-// addFile adds a sourced file. A file that cannot run configures nothing, and the checker reports it.
-func (own *scriptSettings) addFile(path string, depth int) {
-	if own.visited[path] || depth > maxDepth {
-		return
-	}
-	own.visited[path] = true
-	src, err := own.readFile(path)
-	if err != nil {
-		return
-	}
-	if stmts, syntaxErrs := lang.ParseFileForAny(path, src); len(syntaxErrs) == 0 {
-		own.add(Script{path, stmts}, depth)
+// SourceLoader returns a loader for lang.Walk that gets its files from read. It ignores errors, which the
+// SOURCE reports when it runs.
+func SourceLoader(read func(path string) ([]byte, error)) lang.SourceLoader {
+	return func(script, name string) (string, []lang.Statement) {
+		path := ResolvePath(script, name)
+		src, err := read(path)
+		if err != nil {
+			return path, nil
+		}
+		stmts, syntaxErrs := lang.ParseFileForAny(path, src)
+		if len(syntaxErrs) > 0 {
+			return path, nil
+		}
+		return path, stmts
 	}
 }
 

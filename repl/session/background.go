@@ -167,9 +167,5 @@ func (s *Sessions) endBackground() []string {
 // isReadOnly reports whether a statement runs no events. No background work may run after such a
 // statement, because a replay skips it and would then miss that work.
 func isReadOnly(st lang.Stmt) bool {
-	switch st.(type) {
-	case lang.Back, lang.Spread:
-		return true
-	}
-	return journal.TraitsOf(st).Has(journal.ReadOnly)
+	return lang.ReplaysRun(st) || journal.TraitsOf(st).Has(journal.ReadOnly)
 }

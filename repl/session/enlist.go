@@ -199,13 +199,9 @@ func handleInvariant(s *Sessions, call *callState, st lang.Invariant) *Error {
 
 // refuseEnlist returns an error if a script for the statement what, which runs its script many
 // times, contains an ENLIST.
-func refuseEnlist(what, file string, script []lang.Statement) *Error {
-	for _, st := range script {
-		node := st.Node
-		if after, is := node.(lang.After); is {
-			node = after.Then
-		}
-		if _, is := node.(lang.Enlist); is {
+func refuseEnlist(what string, script Script, load lang.SourceLoader) *Error {
+	for file, st := range lang.Walk(script.File, script.Stmts, load) {
+		if _, is := st.Node.(lang.Enlist); is {
 			return errs.New(CodeUnsupported, "%s: %s runs a script many times, so it cannot "+
 				"ENLIST a real participant.", verdict.Place(file, st.Pos.Line), what)
 		}

@@ -41,6 +41,13 @@ func OpsOf(st lang.Stmt) (ops []engine.Op) {
 	return ops
 }
 
+// AccessOf returns the operations of a statement on the keys and spans that it names, also if AFTER
+// schedules it. mayAccessAny means that it can access other keys too.
+func AccessOf(st lang.Stmt) (ops []engine.Op, mayAccessAny bool) {
+	isKeyless := func(op engine.Op) bool { return !operation.AccessesKeys(op.Kind) }
+	return slices.DeleteFunc(OpsOf(lang.Unscheduled(st)), isKeyless), lang.MayAccessAnyKey(st)
+}
+
 // writeOf describes st, whose canonical text is given, and reports whether it is a write.
 func writeOf(st lang.Stmt, text string) (w warning.Write, isWrite bool) {
 	w.Text = text

@@ -22,9 +22,6 @@ import (
 	"conclave/util/text/shellword"
 )
 
-// maxDepth limits the nesting of SOURCE.
-const maxDepth = 16
-
 // maxSourced limits the number of files that one SOURCE runs, directly or through others.
 const maxSourced = 50_000
 
@@ -44,13 +41,13 @@ func (g *sourceGuard) enter(path string, depth int) *Error {
 	}
 	path = filepath.Clean(path)
 	switch {
-	case depth >= maxDepth:
+	case depth >= lang.MaxSourceDepth:
 		for _, open := range g.running {
 			g.runaway[open] = true
 		}
 		fallthrough
 	case g.runaway[path]:
-		return errs.New(errcode.Limit, "SOURCE nests at most %d deep: does %s source itself?", maxDepth,
+		return errs.New(errcode.Limit, "SOURCE nests at most %d deep: does %s source itself?", lang.MaxSourceDepth,
 			path)
 	case g.count >= maxSourced:
 		return errs.New(errcode.Limit, "one SOURCE runs at most %s, including nested ones.",

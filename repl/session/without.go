@@ -8,14 +8,9 @@ import (
 
 // ruleOmittedBy returns the rule that st leaves out, at once or through AFTER, or safety.Nothing.
 func ruleOmittedBy(st lang.Stmt) safety.Rule {
-	switch st := st.(type) {
-	case lang.After:
-		return ruleOmittedBy(st.Then)
-	case lang.Set:
-		if st.Name == "without" {
-			rule, _ := safety.Lookup(st.Word)
-			return rule
-		}
+	if set, _ := lang.Unscheduled(st).(lang.Set); set.Name == "without" {
+		rule, _ := safety.Lookup(set.Word)
+		return rule
 	}
 	return safety.Nothing
 }

@@ -91,13 +91,14 @@ func (w *recorder) beforeStatement() {
 // the statements that were undone.
 func (w *recorder) record(r *session.Result) {
 	row, isLock := lang.RowOf(r.Stmt), false
-	switch r.Stmt.(type) {
-	case lang.Back, lang.Spread:
+	if row.Does.Has(trait.Replays) {
 		if r.Error == nil {
 			isUndone := func(s txnStatement) bool { return s.entry >= w.sess.Entered() }
 			w.cluster, w.stmts = w.sess.Cluster(), slices.DeleteFunc(w.stmts, isUndone)
 		}
 		return
+	}
+	switch r.Stmt.(type) {
 	case lang.Use, lang.Await:
 		return
 	case lang.Lock, lang.LockTable:

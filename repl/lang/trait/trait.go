@@ -26,4 +26,22 @@ const (
 	Configures    // configures the cluster; EXPLORE accepts it only at the start of a script
 	Steps         // emits events that can be run one at a time
 	Portable      // also runs on PostgreSQL and etcd, where all others fail with UNSUPPORTED
+	ClosesTxn     // ends its session's transaction, unlike COMMIT PREPARED and a saga step; see lang.Boundary
+	Replays       // rebuilds the cluster from the statements that have run
+
+	// The kinds of fault.
+	CrashesNode      // at once, or at a crash point
+	CrashesClient    // or stops a service
+	Partitions       // cuts links until HEAL
+	DamagesDisk      // or, as DISK OK, ends such a fault
+	DisturbsMessages // loses, duplicates or delays messages
+	ReordersMessages // delivers a message ahead of the others
+	SkewsClock       // sets a node's clock wrong
+	ForcesOutcome    // replaces a node's vote or decision
+	TruncatesLog     // changes what a later recovery reads
+	Repairs          // ends a fault, or disarms one
 )
+
+// Faults has the traits of all statements that inject a fault or repair one.
+const Faults = CrashesNode | CrashesClient | Partitions | DamagesDisk | DisturbsMessages | ReordersMessages |
+	SkewsClock | ForcesOutcome | TruncatesLog | Repairs

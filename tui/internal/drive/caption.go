@@ -5,7 +5,9 @@ import (
 	"regexp"
 	"slices"
 
+	"conclave/engine"
 	"conclave/repl/lang"
+	"conclave/repl/session"
 )
 
 // caption is the text of the latest SAY statements. A script's captions describe its own run: "n1
@@ -84,13 +86,12 @@ func (s *Script) isAffectedBy(st lang.Statement) bool {
 	if isRead(st.Node) {
 		return false
 	}
-	// A statement names one key at most. The key is "" if the statement may use others.
-	key, _ := minMaxKeys([]lang.Statement{st})
-	writesKnownKey := key != "" && hasTrait(st.Node, lang.Transactional)
-	if !writesKnownKey {
+	ops, mayAccessAny := session.AccessOf(st.Node)
+	if mayAccessAny || !hasTrait(st.Node, lang.Transactional) {
 		return true
 	}
-	return bytes.Contains(s.source, []byte(key)) || slices.ContainsFunc(s.stmts, mayScan)
+	isNamed := func(op engine.Op) bool { return bytes.Contains(s.source, []byte(op.Key)) }
+	return slices.ContainsFunc(ops, isNamed) || slices.ContainsFunc(s.stmts, mayScan)
 }
 
 // mayScan reports whether a statement may read keys that it does not name.

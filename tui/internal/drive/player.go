@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 )
 
 // Player runs typed lines step by step, so that the user can watch them and intervene. After the
@@ -68,15 +69,8 @@ type Status struct {
 
 // IsFault reports whether st injects a fault or repairs one.
 func IsFault(st lang.Statement) bool {
-	switch st.Node.(type) {
-	case lang.Deliver:
-		// HELP lists DELIVER among the faults, but it only runs an event.
-		return false
-	case lang.KillClient, lang.RecoverService:
-		// HELP lists these faults in other groups.
-		return true
-	}
-	return lang.RowOf(st.Node).Group == lang.GroupFault
+	// DELIVER only runs an event.
+	return hasTrait(st.Node, trait.Faults&^trait.ReordersMessages)
 }
 
 // ChangesCluster reports whether st is more than an inspection. A syntax error counts as an

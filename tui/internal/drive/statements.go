@@ -4,9 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/engine/operation"
+	"conclave/engine"
 	"conclave/repl/lang"
-	"conclave/repl/lang/play"
 	"conclave/repl/session"
 )
 
@@ -40,9 +39,6 @@ func isRebalanceOrRemoveNode(st lang.Stmt) bool {
 	return isA[lang.RemoveNode](st) || isA[lang.Rebalance](st)
 }
 
-// replaysRun reports whether st rebuilds the cluster from the statements that have run.
-func replaysRun(st lang.Stmt) bool { return isA[lang.Back](st) || isA[lang.Spread](st) }
-
 func replacesCluster(st lang.Stmt) bool { return hasTrait(st, lang.Renews) }
 
 // minMaxKeys returns the smallest and the largest key that statements name. It returns "" if they
@@ -51,11 +47,14 @@ func replacesCluster(st lang.Stmt) bool { return hasTrait(st, lang.Renews) }
 func minMaxKeys(stmts []lang.Statement) (first, last string) {
 	var keys []string
 	for _, st := range stmts {
-		op, _ := session.OpOf(st.Node)
-		if d := operation.Of(op.Kind); d.ReadsOneKey() || d.Writes() {
-			keys = append(keys, op.Key)
-			continue
+		ops, mayAccessAny := session.AccessOf(st.Node)
+		if mayAccessAny || slices.ContainsFunc(ops, func(op engine.Op) bool { return op.Kind == engine.OpScan }) {
+			return "", ""
 		}
+		for _, op := range ops {
+			keys = append(keys, op.Key)
+		}
+		// These statements name a range by one of its keys.
 		switch st := st.Node.(type) {
 		case lang.Lead:
 			keys = append(keys, st.Key)
@@ -63,14 +62,6 @@ func minMaxKeys(stmts []lang.Statement) (first, last string) {
 			keys = append(keys, st.Key)
 		case lang.KillLeader:
 			keys = append(keys, st.Key)
-		case lang.Load, lang.Source, lang.Lesson,
-			lang.AddNode, lang.RemoveNode, lang.Place, play.Stmt:
-			return "", ""
-		default:
-			if hasTrait(st, lang.Transactional) {
-				// The statement is a SCAN, or SQL.
-				return "", ""
-			}
 		}
 	}
 	if keys == nil {

@@ -178,7 +178,7 @@ func appendResult(results []*session.Result, r *session.Result) []*session.Resul
 }
 
 func isBackOrNewCluster(r *session.Result) bool {
-	return r.Error == nil && (replaysRun(r.Stmt) || replacesCluster(r.Stmt))
+	return r.Error == nil && (lang.ReplaysRun(r.Stmt) || replacesCluster(r.Stmt))
 }
 
 // rewordBusy rewrites the error of a statement whose session is busy with one that the user has
