@@ -12,6 +12,7 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/repl/session/remote"
+	"conclave/util/gctuning"
 	"conclave/util/osfile/signals"
 	"conclave/util/osfile/tty"
 )
@@ -105,7 +106,7 @@ func (o *Options) Config() session.Config {
 		Policy: policy, Lessons: o.Lessons,
 		Replicas: o.Replicas, Explore: o.Explore, Compare: compare.Scripts, Connect: o.Connect,
 		Dir:     o.Data,
-		Tooling: session.ToolingConfig{Exercises: grade.BuiltIn{}, OwnsCluster: true},
+		Tooling: session.ToolingConfig{Exercises: grade.BuiltIn{}, OwnsCluster: true, TuneGC: gctuning.Use},
 	}
 }
 

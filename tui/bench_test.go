@@ -4,7 +4,6 @@ package tui
 
 import (
 	"fmt"
-	"os"
 	"runtime"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"conclave/repl/lang"
 	"conclave/repl/session"
 	"conclave/tui/internal/style"
+	"conclave/util/gctuning"
 )
 
 // largeCluster returns a 200x60 dashboard of nine nodes with 10,000 keys and 100,000 log records.
@@ -61,7 +61,7 @@ func largeCluster(t testing.TB) *harness {
 func BenchmarkView(b *testing.B) { benchmarkFrames(b, largeCluster(b)) }
 
 func benchmarkFrames(b *testing.B, s *harness) {
-	defer tuneGC(os.LookupEnv)()
+	defer gctuning.Use(gctuning.Dashboard)()
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	var wall, cpu []time.Duration
@@ -149,7 +149,7 @@ func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 
 // BenchmarkAfterHeavyStatements measures a commit that plays after statements with many events: all its
 // frames, and the longest, which must take under 50 ms. It then measures the slowest of five steps back.
 func BenchmarkAfterHeavyStatements(b *testing.B) {
-	defer tuneGC(os.LookupEnv)()
+	defer gctuning.Use(gctuning.Dashboard)()
 	for _, run := range heavyRuns(b, 1) {
 		b.Run(run.name, func(b *testing.B) {
 			var commit, longestFrame, slowestBack time.Duration
@@ -229,7 +229,7 @@ func BenchmarkLongSession(b *testing.B) {
 
 // BenchmarkRunToEnd measures the key g on a script of 10,000 statements.
 func BenchmarkRunToEnd(b *testing.B) {
-	defer tuneGC(os.LookupEnv)()
+	defer gctuning.Use(gctuning.Dashboard)()
 	var script strings.Builder
 	for i := range 10_000 {
 		fmt.Fprintf(&script, "PUT %c%d %d\n", 'a'+i%26, i%500, i)

@@ -28,6 +28,7 @@ import (
 	"conclave/repl/terminal"
 	"conclave/tui/internal/drive"
 	"conclave/tui/internal/style"
+	"conclave/util/gctuning"
 	"conclave/util/osfile/signals"
 	"conclave/util/osfile/tty"
 	"conclave/util/osfile/userfile"
@@ -232,7 +233,7 @@ func runUntilExit(o *repl.Options, w *World) int {
 	signals.NotifyFatal(received)
 	defer signals.Stop(received)
 	caughtSignal := quitOnSignal(w, received)
-	defer tuneGC(o.LookupEnv)()
+	defer gctuning.Use(gctuning.Dashboard)()
 	failed, err := Run(w)
 	w.launch.stopPolling()
 	if caught, isPanic := err.(*crashreport.Panic); isPanic {
@@ -340,7 +341,7 @@ func Dashboard(s *repl.Screen) error {
 		w.lessonToReplay, _ = openLesson(s.Lessons, s.Lesson)
 	}
 	defer s.Sessions.Tooling().PassErrors()()
-	defer tuneGC(s.LookupEnv)()
+	defer gctuning.Use(gctuning.Dashboard)()
 	_, err := Run(w)
 	return err
 }

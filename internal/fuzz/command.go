@@ -7,13 +7,13 @@ import (
 	"os"
 	"os/signal"
 	"runtime"
-	"runtime/debug"
 	"strings"
 	"time"
 
 	"conclave/repl"
 	"conclave/repl/command"
 	"conclave/repl/lang"
+	"conclave/util/gctuning"
 	"conclave/util/osfile/userfile"
 	"conclave/util/text/phrase"
 	"conclave/util/text/progress"
@@ -91,8 +91,7 @@ func (f *fuzzCommand) run(o *repl.Options) int {
 	stop := make(chan os.Signal, 1)
 	signal.Notify(stop, os.Interrupt)
 	defer signal.Stop(stop)
-	// a run has a small live heap and makes much garbage
-	defer debug.SetGCPercent(debug.SetGCPercent(400))
+	defer gctuning.Use(gctuning.Simulation)()
 	c := newCampaign(f.from, f.seeds, f.jobs)
 	c.interrupt, c.only = stop, only
 	if f.time > 0 {

@@ -39,7 +39,7 @@ func openEmbedded(o *repl.Options, opts Options, address *net.TCPAddr) (*instanc
 	db, err := database.Open(database.Config{
 		Language: console.New(o.Config()), Faults: opts.Faults, Ignore: opts.Ignore, Init: scripts.RunEmbedded,
 		Level: cmp.Or(opts.Check, database.DefaultLevel), Check: opts.Check != "",
-		Memory: newBudget(o, opts.Memory), Backups: session.AtHome(opts.Backups),
+		Memory: newBudget(opts.Memory), Backups: session.AtHome(opts.Backups),
 		AllowsKeyWrites: opts.AllowKeyWrites, Folder: o.Data,
 	})
 	if err != nil {

@@ -3,12 +3,12 @@ package server
 import (
 	"cmp"
 	"errors"
-	"runtime/debug"
 	"strconv"
 	"strings"
+	"sync"
 
-	"conclave/repl"
 	"conclave/sql/memory"
+	"conclave/util/gctuning"
 	"conclave/util/text/bytesize"
 )
 
@@ -28,17 +28,18 @@ func ParseSize(text string) (int64, error) {
 	return size, nil
 }
 
-// newBudget returns the memory budget. While much of it is in use, garbage is collected early, or
-// it would take as much again.
-func newBudget(o *repl.Options, size int64) *memory.Budget {
+// newBudget returns the memory budget. While much of it is in use, garbage is collected early.
+func newBudget(size int64) *memory.Budget {
 	budget := memory.NewBudget(cmp.Or(size, defaultMemory))
-	if _, isSet := o.LookupEnv("GOGC"); !isSet {
-		budget.OnPressure = func(isHigh bool) {
-			if isHigh {
-				debug.SetGCPercent(25)
-			} else {
-				debug.SetGCPercent(100)
-			}
+	var mu sync.Mutex // each connection has its own goroutine
+	endPressure := func() {}
+	budget.OnPressure = func(isHigh bool) {
+		mu.Lock()
+		defer mu.Unlock()
+		endPressure()
+		endPressure = func() {}
+		if isHigh {
+			endPressure = gctuning.Use(gctuning.ServerUnderPressure)
 		}
 	}
 	return budget

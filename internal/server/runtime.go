@@ -2,22 +2,19 @@ package server
 
 import (
 	"runtime"
-	"runtime/debug"
 
 	"conclave/repl"
+	"conclave/util/gctuning"
 	"conclave/util/osfile/asyncsync"
 )
 
 // tuneRuntime adapts Go's garbage collector and scheduler to a server, except where GOGC or
 // GOMAXPROCS is set. It returns a function that undoes that.
 func tuneRuntime(o *repl.Options, opts Options) (restore func()) {
-	// A small database would be collected all the time. A ballast adds 32 MB to the growth of the
-	// heap between two collections: it counts as live, but is never touched and so takes no memory.
 	// A proxy keeps no data, and is faster if its heap stays in the cache.
-	var ballast []byte
-	gcPercent := 0
-	if _, isSet := o.LookupEnv("GOGC"); !isSet && opts.Upstream == nil {
-		ballast, gcPercent = make([]byte, 32<<20), debug.SetGCPercent(100)
+	endTuning := func() {}
+	if gctuning.IsEnabled() && opts.Upstream == nil {
+		endTuning = gctuning.Use(gctuning.Server)
 		useHugePages()
 	}
 	procs := 0
@@ -33,11 +30,8 @@ func tuneRuntime(o *repl.Options, opts Options) (restore func()) {
 		procs = runtime.GOMAXPROCS(max(1, runtime.GOMAXPROCS(0)/2))
 	}
 	return func() {
-		if ballast != nil {
-			debug.SetGCPercent(gcPercent)
-		}
+		endTuning()
 		runtime.GOMAXPROCS(procs) // 0 changes nothing
-		runtime.KeepAlive(ballast)
 	}
 }
 

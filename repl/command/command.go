@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
-	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
 
 	"conclave/repl"
 	"conclave/repl/lang"
+	"conclave/util/gctuning"
 	"conclave/util/text/ascii"
 	"conclave/util/text/synonym"
 	"conclave/util/text/version"
@@ -86,7 +86,7 @@ func (t Table) Run(o *repl.Options, args []string) int {
 	case p.version:
 		return o.Print("conclave " + version.Name + "\n")
 	}
-	tuneGC(o)
+	defer gctuning.Use(gctuning.Command)()
 	return c.Run(o, p.args)
 }
 
@@ -98,14 +98,6 @@ func (c *Command) aliases() []string {
 		}
 	}
 	return nil
-}
-
-// tuneGC makes garbage collection half as frequent unless GOGC is set. This trades memory for
-// speed; BenchmarkView in package tui measures the effect.
-func tuneGC(o *repl.Options) {
-	if _, isSet := o.LookupEnv("GOGC"); !isSet {
-		debug.SetGCPercent(200)
-	}
 }
 
 // Find returns the command that args select, and args without the command's name. Flags may come

@@ -7,7 +7,6 @@ import (
 	"math"
 	"os"
 	"runtime"
-	"runtime/debug"
 	"time"
 
 	"conclave/explain/verdict"
@@ -17,6 +16,7 @@ import (
 	"conclave/repl/lang/warning"
 	"conclave/repl/scriptrun"
 	"conclave/repl/session"
+	"conclave/util/gctuning"
 	"conclave/util/osfile/signals"
 	"conclave/util/osfile/userfile"
 	"conclave/util/text/phrase"
@@ -99,9 +99,10 @@ func (e *exploreCommand) run(o *repl.Options, args []string) int {
 			return command.Usage(o, "explore", "--memory takes %v, not %s", err, e.memory)
 		}
 		// Without a limit, the garbage collector lets the heap grow to twice the live data.
-		overhead := Size(2+cmp.Or(opts.Jobs, runtime.GOMAXPROCS(0))) * ballast
-		defer debug.SetMemoryLimit(debug.SetMemoryLimit(int64(opts.Memory + overhead)))
+		overhead := Size(2+cmp.Or(opts.Jobs, runtime.GOMAXPROCS(0))) * workerBytes
+		defer gctuning.LimitMemory(int64(opts.Memory + overhead))()
 	}
+	defer gctuning.Use(gctuning.Search)()
 	opts.States = max(opts.States, 0)
 	opts.HasDelays = opts.Delays != unset
 	opts.Delays = max(opts.Delays, 0)
@@ -282,6 +283,7 @@ func Statement(
 		return e
 	}
 	p.On(config)
+	defer config.Tooling.UseGCPolicy(gctuning.Search)()
 	w := watcher{showLine: config.Progress, showPreview: config.Tooling.HandlePreview}
 	if handle := config.Tooling.HandleSearch; handle != nil {
 		w.showStates = func(n int) { handle(st, n) }

@@ -12,7 +12,8 @@ type Size int64
 
 const (
 	megabyte Size = 1 << 20
-	ballast       = 16 * megabyte // an unused allocation that delays collections; see search.run
+	// workerBytes estimates the memory of a worker's cluster and garbage. The rest of the program takes twice that.
+	workerBytes = 16 * megabyte
 )
 
 // Estimated bytes per stored item, including spare slice capacity.

@@ -23,9 +23,6 @@ const (
 
 // run expands states in the order of their discovery, until none is left.
 func (s *search) run() {
-	// Early on the search keeps little and makes much garbage. An untouched ballast uses no
-	// physical memory, and makes the garbage collector run less often.
-	defer runtime.KeepAlive(make([]byte, ballast))
 	jobs := cmp.Or(s.options.Jobs, runtime.GOMAXPROCS(0))
 	if s.onTerminal != nil {
 		jobs, s.noLookahead = 1, true

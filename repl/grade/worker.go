@@ -16,6 +16,7 @@ import (
 	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/gctuning"
 	"conclave/util/osfile/paths"
 )
 
@@ -174,7 +175,7 @@ func limitTime(limit time.Duration, work func()) {
 // limitMemory exits the process once it uses more than limit bytes. The garbage collector's own
 // limit is lower, so that garbage alone does not reach this one.
 func limitMemory(limit uint64) {
-	debug.SetMemoryLimit(int64(limit / 4 * 3))
+	defer gctuning.LimitMemory(int64(limit / 4 * 3))()
 	for range time.Tick(5 * time.Millisecond) {
 		if memoryInUse() > limit {
 			os.Exit(exitMemory)

@@ -168,6 +168,6 @@ func (s *Sessions) inspector() *inspect.Inspector {
 		Cancelled: func() bool { return s.cancelled() && s.interrupt.running.Load() }, // not for Look
 		Cluster:   s.cluster, Store: s.store, Records: s.records(), Journal: &s.journal,
 		Owner: s.Owner, TxnNames: s.txnName, WriteFile: s.config.writeFile, HiddenPrefix: s.enlisted.keyPrefix(),
-		LatestTxn: s.owners.latest(),
+		LatestTxn: s.owners.latest(), UseGCPolicy: s.config.Tooling.UseGCPolicy,
 	}
 }

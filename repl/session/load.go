@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"runtime"
-	"runtime/debug"
 	"strings"
 	"time"
 
@@ -17,10 +15,10 @@ import (
 	"conclave/repl/load"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
-	"conclave/repl/session/internal/inspect"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/gctuning"
 	"conclave/util/osfile/userfile"
 	"conclave/util/text/phrase"
 )
@@ -28,9 +26,6 @@ import (
 // loadHistoryLimit is the number of transactions after which a LOAD starts to discard old versions
 // and history.
 const loadHistoryLimit = 50_000
-
-// loadGCPercent is the Go runtime's GC percentage from the first cut of the history to the end of the LOAD.
-const loadGCPercent = 100
 
 // Watcher is called repeatedly while a LOAD runs. It returns the statements that the user wants run
 // now.
@@ -59,8 +54,8 @@ type loadRun struct {
 	bounded  bool // it has started to discard old versions and history
 	// nextCut is the value of Begun at which the history is next checked and cut.
 	nextCut int
-	// restoreGC resets the GC percentage. It is nil until the history has been cut.
-	restoreGC func()
+	// endGCPolicy ends the garbage collector's policy for a long load. It is nil until the history has been cut.
+	endGCPolicy func()
 }
 
 var chartFormats = map[string]func(*load.Report) string{
@@ -207,13 +202,11 @@ func (l *loadRun) limitMemory() {
 func (l *loadRun) cutHistory() {
 	s := l.sessions
 	if s.settings.History == settings.KeepAll && !s.config.Tooling.KeepsWholeHistory {
-		// The check doubles the live memory for a moment. The garbage collector must not plan with that size.
-		if before := debug.SetGCPercent(inspect.CheckGCPercent); l.restoreGC == nil {
-			l.restoreGC = func() { debug.SetGCPercent(before) }
+		if l.endGCPolicy == nil {
+			l.endGCPolicy = s.config.Tooling.UseGCPolicy(gctuning.LongLoad)
 		}
+		defer s.config.Tooling.UseGCPolicy(gctuning.HistoryCut)()
 		s.cluster.Tooling().CheckAndDropHistory(loadHistoryLimit)
-		runtime.GC()
-		debug.SetGCPercent(loadGCPercent)
 	}
 	l.nextCut = l.Begun + loadHistoryLimit
 }
@@ -226,8 +219,8 @@ func (l *loadRun) end() *load.Report {
 	s.settle(nil)
 	if l.bounded {
 		l.cutHistory()
-		if l.restoreGC != nil {
-			l.restoreGC()
+		if l.endGCPolicy != nil {
+			l.endGCPolicy()
 		}
 		s.cluster.SetKeepVersions(s.settings.KeepVersions)
 		l.call.Note("old versions and history were dropped; a high SET history n keeps them")

@@ -4,6 +4,7 @@ import (
 	"conclave/engine/tooling"
 	"conclave/explain/verdict"
 	"conclave/repl/lang"
+	"conclave/util/gctuning"
 )
 
 // Tooling has the operations on sessions that only conclave's own packages need. It is no part of
@@ -33,6 +34,9 @@ type ToolingConfig struct {
 	// the columns that it does not use.
 	OwnsCluster bool
 
+	// TuneGC, if not nil, applies a policy of the garbage collector during a large CHECK, LOAD or EXPLORE.
+	TuneGC func(gctuning.Policy) (end func())
+
 	// Exercises provides the exercises of EXERCISE. If it is nil, there are none.
 	Exercises Exercises
 	// RubricFile, if not "", is the file of the exercise whose set-up the sessions start with. Nodes and the
@@ -52,4 +56,12 @@ type ToolingConfig struct {
 	// HandleWarning, if not nil, receives each line of a warning from Tooling.ReportWarnings. It is
 	// for a command that runs a script without printing its results.
 	HandleWarning func(line string)
+}
+
+// UseGCPolicy calls TuneGC, if there is one.
+func (c *ToolingConfig) UseGCPolicy(p gctuning.Policy) (end func()) {
+	if c.TuneGC == nil {
+		return func() {}
+	}
+	return c.TuneGC(p)
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"strings"
 
@@ -18,6 +17,7 @@ import (
 	"conclave/repl/result"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/gctuning"
 	"conclave/util/osfile/userfile"
 	"conclave/util/text/phrase"
 )
@@ -37,9 +37,8 @@ func LevelOf(st lang.Check) engine.Level {
 	return engine.CheckOwn
 }
 
-// While it checks more than largeHistory transactions, CHECK lowers the Go runtime's GC percentage
-// to CheckGCPercent.
-const CheckGCPercent, largeHistory = 40, 100_000
+// largeHistory is the number of transactions above which CHECK asks for more frequent garbage collections.
+const largeHistory = 100_000
 
 // Check searches the history of the run for anomalies.
 func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
@@ -49,8 +48,7 @@ func (in *Inspector) Check(x *stmt.Call, st lang.Check) *result.Error {
 	}
 	txns, _, _ := in.Records.HistorySpan()
 	if txns > largeHistory {
-		// The check allocates a lot, once: collect more often to limit the peak.
-		defer debug.SetGCPercent(debug.SetGCPercent(CheckGCPercent))
+		defer in.UseGCPolicy(gctuning.LargeCheck)()
 	}
 	defer in.allowCancel()()
 	search := in.search(LevelOf(st))

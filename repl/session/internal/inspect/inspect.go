@@ -13,6 +13,7 @@ import (
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/journal"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/gctuning"
 	"conclave/util/osfile/userfile"
 	"conclave/util/text/phrase"
 )
@@ -31,6 +32,8 @@ type Inspector struct {
 	Cancelled func() bool             // reports whether the user has interrupted the statement
 	WriteFile func(*stmt.Call, userfile.File) *result.Error
 	TxnNames  txnname.Namer
+	// UseGCPolicy applies a policy of the garbage collector, if the program allows that.
+	UseGCPolicy func(gctuning.Policy) (end func())
 	// LatestTxn is the latest transaction that a session has begun, or 0. It is used only if Cluster is nil.
 	LatestTxn uint64
 }
