@@ -3,11 +3,11 @@ package check
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
 	"strings"
-	"unicode/utf8"
 )
 
 // jsonEntries converts a Jepsen history from JSON, in which keywords are strings:
@@ -20,6 +20,8 @@ type jsonEntries struct {
 	line    int // the line of offset
 	outLine int // the line that the output has reached
 	inArray bool
+	// values is reused by each call of appendEDN.
+	values jsontext.Decoder
 }
 
 func newJSONEntries(in io.Reader) *jsonEntries {
@@ -61,9 +63,9 @@ func (j *jsonEntries) next(dst []byte) ([]byte, error) {
 		return dst, fmt.Errorf(`line %d: "type" must be "invoke", "ok", "fail" or "info"`, j.line)
 	}
 	dst = append(append(dst, "{:type :"...), typ...)
-	dst = appendEDN(append(dst, " :process "...), e.Process)
-	dst = appendEDN(append(dst, " :value "...), e.Value)
-	dst = appendEDN(append(dst, " :versions "...), e.Versions)
+	dst = j.appendEDN(append(dst, " :process "...), e.Process)
+	dst = j.appendEDN(append(dst, " :value "...), e.Value)
+	dst = j.appendEDN(append(dst, " :versions "...), e.Versions)
 	return append(dst, '}'), nil
 }
 
@@ -109,30 +111,33 @@ func unquote(value []byte) string {
 
 // appendEDN appends a valid JSON value as EDN on one line. The first element of each list in a list
 // becomes a keyword if it names an operation.
-func appendEDN(dst, value []byte) []byte {
+func (j *jsonEntries) appendEDN(dst, value []byte) []byte {
 	if value == nil {
 		return append(dst, "nil"...)
 	}
-	depth, isFirst := 0, false
-	for i := 0; i < len(value); i++ {
-		switch c := value[i]; c {
-		case ' ', '\t', '\r', '\n':
-			continue
-		case '[', '{':
-			dst, depth = append(dst, c), depth+1
-		case ']', '}':
-			dst, depth = append(dst, c), depth-1
-		case ',', ':':
+	d := &j.values
+	d.Reset(bytes.NewBuffer(value), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	for kind := d.PeekKind(); kind != jsontext.KindInvalid; kind = d.PeekKind() {
+		parent, numBefore := d.StackIndex(d.StackDepth())
+		isEnd := kind == jsontext.KindEndArray || kind == jsontext.KindEndObject
+		if numBefore > 0 && !isEnd {
 			dst = append(dst, ' ')
-		case 'n':
-			dst, i = append(dst, "nil"...), i+len("ull")
-		case '"':
-			end := stringEnd(value, i)
-			dst, i = appendString(dst, value[i:end], isFirst), end-1
-		default:
-			dst = append(dst, c)
 		}
-		isFirst = depth == 2 && value[i] == '['
+		if isEnd || kind == jsontext.KindBeginArray || kind == jsontext.KindBeginObject {
+			_, _ = d.ReadToken() // the value is valid
+			dst = append(dst, byte(kind))
+			continue
+		}
+		literal, _ := d.ReadValue()
+		switch kind {
+		case jsontext.KindNull:
+			dst = append(dst, "nil"...)
+		case jsontext.KindString:
+			mayBeOp := d.StackDepth() == 2 && parent == jsontext.KindBeginArray && numBefore == 0
+			dst = appendString(dst, literal, mayBeOp)
+		default:
+			dst = append(dst, literal...)
+		}
 	}
 	return dst
 }
@@ -144,38 +149,13 @@ func appendString(dst, quoted []byte, mayBeOp bool) []byte {
 			return append(append(dst, ':'), name...)
 		}
 	}
-	var s string
-	if bytes.IndexByte(quoted, '\\') < 0 || json.Unmarshal(quoted, &s) != nil ||
-		strings.ContainsRune(s, utf8.RuneError) { // unpaired surrogates would all become equal
+	if bytes.IndexByte(quoted, '\\') < 0 {
 		return append(dst, quoted...)
 	}
-	return appendQuoted(dst, s)
-}
-
-// appendQuoted appends s as a string that escapes only what JSON must escape.
-func appendQuoted(dst []byte, s string) []byte {
-	dst = append(dst, '"')
-	for _, c := range []byte(s) {
-		switch {
-		case c == '"' || c == '\\':
-			dst = append(dst, '\\', c)
-		case c < ' ':
-			dst = fmt.Appendf(dst, `\u%04x`, c)
-		default:
-			dst = append(dst, c)
-		}
+	text, err := jsontext.AppendUnquote(nil, quoted)
+	if err != nil { // unpaired surrogates would all become equal
+		return append(dst, quoted...)
 	}
-	return append(dst, '"')
-}
-
-// stringEnd returns the index after the string that begins at text[start], which is greater than
-// len(text) if the string is not terminated.
-func stringEnd(text []byte, start int) int {
-	i := start + 1
-	for ; i < len(text) && text[i] != '"'; i++ {
-		if text[i] == '\\' {
-			i++
-		}
-	}
-	return i + 1
+	dst, _ = jsontext.AppendQuote(dst, text) // the text is UTF-8
+	return dst
 }

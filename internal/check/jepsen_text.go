@@ -105,3 +105,15 @@ func formEnd(text []byte) int {
 	}
 	return len(text)
 }
+
+// stringEnd returns the index after the string that begins at text[start], which is greater than
+// len(text) if the string is not terminated.
+func stringEnd(text []byte, start int) int {
+	i := start + 1
+	for ; i < len(text) && text[i] != '"'; i++ {
+		if text[i] == '\\' {
+			i++
+		}
+	}
+	return i + 1
+}

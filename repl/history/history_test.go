@@ -107,9 +107,9 @@ func TestReadErrors(t *testing.T) {
 			"invalid character 'P' looking for beginning of value"},
 		{"\n[1]", "line 2: expected a JSON object, found array"},
 		{op("\"write\":\"\xff\""),
-			`line 1: the byte 0xff is not UTF-8: save the history as UTF-8. In a key or value it is written \\xff`},
-		{op(`"write":"\ud800"`), `line 1: \ud800 is an unpaired surrogate`},
-		{op(`"write":"\udc00\ud800"`), `line 1: \udc00 is an unpaired surrogate`},
+			`line 1: this line is not UTF-8: save the history as UTF-8. In a key or value, write a byte as \\xff`},
+		{op(`"write":"\ud800"`), "line 1: invalid JSON: invalid surrogate pair `\\ud800\"}]}` in string"},
+		{op(`"write":"\udc00\ud800"`), "line 1: invalid JSON: invalid surrogate pair `\\udc00\\ud800` in string"},
 		// valid surrogates and escapes
 		{`{"txn":1,"answer":"x","ops":[{"write":"\ud83d\ude00 \\\\ud800"}]}`,
 			`line 1: unknown answer "x": use committed, aborted, unknown or open`},

@@ -4,12 +4,13 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"io"
 	"strconv"
 	"strings"
-	"unicode/utf16"
 	"unicode/utf8"
 
 	"conclave/engine"
@@ -124,10 +125,7 @@ func Read(r io.Reader) (*engine.History, error) {
 			continue
 		}
 		var l line
-		err := checkEncoding(text)
-		if err == nil {
-			err = json.Unmarshal(text, &l)
-		}
+		err := jsonv2.Unmarshal(text, &l, jsonOptions)
 		if err == nil {
 			err = l.addTo(h)
 		}
@@ -139,7 +137,7 @@ func Read(r io.Reader) (*engine.History, error) {
 			seen[id] = no
 		}
 		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", no, explainJSONError(err))
+			return nil, fmt.Errorf("line %d: %w", no, explainJSONError(err, text))
 		}
 	}
 	if err := scanner.Err(); err != nil {
@@ -151,49 +149,19 @@ func Read(r io.Reader) (*engine.History, error) {
 	return h, nil
 }
 
-// checkEncoding rejects invalid UTF-8 and unpaired surrogates. Package json would replace them all
-// with U+FFFD, which would make distinct keys equal.
-func checkEncoding(b []byte) error {
-	for i := 0; i < len(b); {
-		if r, size := utf8.DecodeRune(b[i:]); r == utf8.RuneError && size == 1 {
-			return fmt.Errorf(`the byte %#x is not UTF-8: save the history as UTF-8. `+
-				`In a key or value it is written \\x%[1]x`, b[i])
-		} else if r == 0 {
-			return errors.New("this line has a NUL byte: save the history as UTF-8")
-		} else if r != '\\' {
-			i += size
-			continue
-		}
-		r := codeUnit(b[i:])
-		surrogate := utf16.IsSurrogate(r)
-		switch {
-		case surrogate && utf16.DecodeRune(r, codeUnit(b[i+6:])) != utf8.RuneError:
-			// A valid surrogate pair is two escapes of six bytes.
-			i += 12
-		case surrogate:
-			return fmt.Errorf("%s is an unpaired surrogate", b[i:i+6])
-		default:
-			// Skip the escaped character, which may itself be a backslash.
-			i += 2
-		}
-	}
-	return nil
-}
+// jsonOptions rejects invalid UTF-8 and unpaired surrogates. Replacing them all with U+FFFD would make distinct
+// keys equal.
+var jsonOptions = jsonv2.JoinOptions(json.DefaultOptionsV1(), jsontext.AllowInvalidUTF8(false))
 
-// codeUnit returns the value of a \uXXXX escape at the start of b, or 0.
-func codeUnit(b []byte) rune {
-	if len(b) < 6 || b[0] != '\\' || b[1] != 'u' {
-		return 0
-	}
-	n, _ := strconv.ParseUint(string(b[2:6]), 16, 16)
-	return rune(n)
-}
-
-// explainJSONError rewords an error of package json for users.
-func explainJSONError(err error) error {
+// explainJSONError rewords the error of a line for users.
+func explainJSONError(err error, line []byte) error {
 	var typeErr *json.UnmarshalTypeError
 	var syntax *json.SyntaxError
 	switch {
+	case !utf8.Valid(line):
+		return errors.New(`this line is not UTF-8: save the history as UTF-8. In a key or value, write a byte as \\xff`)
+	case bytes.IndexByte(line, 0) >= 0:
+		return errors.New("this line has a NUL byte: save the history as UTF-8")
 	case errors.As(err, &typeErr) && typeErr.Field != "":
 		return fmt.Errorf("%s cannot be a %s", typeErr.Field, typeErr.Value)
 	case errors.As(err, &typeErr):

@@ -4,13 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"encoding/json/jsontext"
+	"io"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf16"
 
 	"conclave/engine/errcode"
 	"conclave/sql/sqlerr"
@@ -140,28 +139,21 @@ func parseJSON(s string, kind Kind) (Value, *sqlerr.Error) {
 // CheckJSONEscapes fails if a string in a valid JSON text cannot be converted to text: it has the
 // character zero, or half of a surrogate pair.
 func CheckJSONEscapes(s string) *sqlerr.Error {
-	codeAt := func(s string) rune {
-		digits, isCode := strings.CutPrefix(s, `\u`)
-		if !isCode {
-			return -1
-		}
-		code, _ := strconv.ParseUint(digits[:4], 16, 16) // the text is valid
-		return rune(code)
+	if !strings.Contains(s, `\u`) {
+		return nil
 	}
-	for i := strings.IndexByte(s, '\\'); i >= 0; i = strings.IndexByte(s, '\\') {
-		const size = len(`\u0000`)
-		switch code := codeAt(s[i:]); {
-		case code == 0:
-			return sqlerr.New(sqlerr.UntranslatableCharacter, `\u0000 cannot be converted to text`)
-		case !utf16.IsSurrogate(code):
-			s = s[i+2:]
-		case utf16.DecodeRune(code, codeAt(s[i+size:])) == unicode.ReplacementChar:
+	decoder := jsontext.NewDecoder(strings.NewReader(s), jsontext.AllowDuplicateNames(true))
+	for {
+		token, err := decoder.ReadToken()
+		switch {
+		case err == io.EOF:
+			return nil
+		case err != nil:
 			return sqlerr.New(sqlerr.InvalidText, "a JSON string has half of a surrogate pair")
-		default:
-			s = s[i+2*size:]
+		case token.Kind() == jsontext.KindString && strings.Contains(token.String(), "\x00"):
+			return sqlerr.New(sqlerr.UntranslatableCharacter, `\u0000 cannot be converted to text`)
 		}
 	}
-	return nil
 }
 
 // DecodeJSON decodes a valid JSON text, with its numbers as json.Number.
