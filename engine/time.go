@@ -23,7 +23,7 @@ import (
 func (c *Cluster) Settle(ticket *Ticket) bool {
 	defer lockToRun(c).Unlock()
 	if ticket == nil {
-		return schedOf(c).Settle(nil)
+		return schedOf(c).Settle(nil) != scheduler.Interrupted
 	}
 	// RECOVER, HEAL, LEAD and MOVE have no transaction. Some end only when no sync is pending, which
 	// a busy server would never let happen.
@@ -31,7 +31,7 @@ func (c *Cluster) Settle(ticket *Ticket) bool {
 		worldOf(c).BeginInline()
 		defer worldOf(c).EndInline()
 	}
-	return schedOf(c).Settle(ticketOf(ticket))
+	return schedOf(c).Settle(ticketOf(ticket)) != scheduler.Interrupted
 }
 
 // Await runs events until ticket is done, or until a virtual minute passes without a new log

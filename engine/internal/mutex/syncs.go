@@ -1,6 +1,9 @@
 package mutex
 
-import "conclave/engine/internal/client"
+import (
+	"conclave/engine/internal/client"
+	"conclave/engine/internal/scheduler"
+)
 
 // On real files, the syncs that a blocking call causes run in the background, and the caller parks
 // until its operation ends. Other callers use the cluster meanwhile, and their records share the
@@ -54,7 +57,7 @@ func (m *Mutex) FinishSyncs() {
 func (m *Mutex) finishSyncs() {
 	w := m.sched.World
 	w.SetBackgroundSyncs(false)
-	for w.HasPendingSyncs() && !m.sched.Settle(nil) { // false means interrupted
+	for w.HasPendingSyncs() && m.sched.Settle(nil) == scheduler.Interrupted {
 	}
 }
 

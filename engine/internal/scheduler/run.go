@@ -35,7 +35,7 @@ func (s *Scheduler) Await(op Operation) bool {
 			records, until = total, s.World.Sim.Now()+s.idleTimeout()
 		}
 	}
-	return s.Settle(nil)
+	return s.Settle(nil) != Interrupted
 }
 
 // FinishRollback runs events until op, whose transaction is being rolled back, has finished. It
@@ -70,7 +70,7 @@ func (s *Scheduler) Step(n int) (v view.Step) {
 		s.RunDeferred()
 		v.Whole = !s.shouldStop(interruptEvery) // this argument polls after every event
 	}
-	v.Whole = s.Settle(nil) && v.Whole
+	v.Whole = s.Settle(nil) != Interrupted && v.Whole
 	return v
 }
 
@@ -193,7 +193,7 @@ func (s *Scheduler) run(until base.Time) bool {
 		case s.shouldStop(n):
 			return false
 		case until == base.Forever && s.World.Sim.Foreground() == 0 && !s.hasWaiters():
-			return s.Settle(nil)
+			return s.Settle(nil) != Interrupted
 		case until == base.Forever && s.hasStalled(n, &watch, nil):
 			s.giveUp(nil)
 			return true
@@ -201,7 +201,7 @@ func (s *Scheduler) run(until base.Time) bool {
 			if until != base.Forever {
 				s.World.Sim.Advance(min(until, s.World.SyncHorizon()))
 			}
-			return s.Settle(nil)
+			return s.Settle(nil) != Interrupted
 		}
 	}
 	return true

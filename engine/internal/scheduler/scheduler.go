@@ -44,11 +44,25 @@ type Operation interface {
 // interruptEvery is the number of events between two calls of Interrupted.
 const interruptEvery = 256
 
+// SettleResult says why Settle has returned.
+type SettleResult uint8
+
+const (
+	// Settled means that no event is left in the foreground, and that the operation has finished or waits for
+	// another client.
+	Settled SettleResult = iota
+	// Paused means that the events must wait: for a step, for the end of a breakpoint or of an alarm, or for the
+	// background syncs of real files (syncs.go).
+	Paused
+	// Stalled means that events ran without progress, and have moved to the background (stall.go).
+	Stalled
+	// Interrupted means that the user has stopped the run.
+	Interrupted
+)
+
 // Settle runs events until none is in the foreground and op, if not nil, has finished or is waiting
-// for another client. It advances time to timers if necessary. It returns false if it was
-// interrupted. It returns early if only background syncs of real files are left (syncs.go), and
-// if the cluster has stalled (stall.go).
-func (s *Scheduler) Settle(op Operation) bool {
+// for another client. It advances time to timers if necessary.
+func (s *Scheduler) Settle(op Operation) SettleResult {
 	var watch progressWatch
 	for n := uint(1); ; {
 		if len(s.deferred) > 0 {
@@ -62,23 +76,23 @@ func (s *Scheduler) Settle(op Operation) bool {
 			if op != nil {
 				op.MarkPaused()
 			}
-			return true
+			return Paused
 		case s.World.HasPendingSyncs() && s.World.Sim.Foreground() == 0:
 			if !s.World.PollSyncs() {
 				s.suspend(op)
-				return true
+				return Paused
 			}
 		case s.World.Sim.Foreground() == 0 && (op == nil || !op.IsRunnable()) && !s.Alarm.Busy:
 			if s.OnSettled != nil {
 				s.OnSettled()
 			}
-			return true
+			return Settled
 		// After an interrupt no other goroutine would run the events of a blocking caller.
 		case s.shouldStop(n) && blockingCaller(op) == nil:
-			return false
+			return Interrupted
 		case s.hasStalled(n, &watch, op):
 			s.giveUp(op)
-			return true
+			return Stalled
 		}
 		// End the batch at the next multiple of interruptEvery, where shouldStop polls.
 		fired := s.fireDue(int(interruptEvery - n%interruptEvery))
@@ -86,12 +100,13 @@ func (s *Scheduler) Settle(op Operation) bool {
 			fired = 1
 		}
 		if fired == 0 {
+			// No event or timer is left that may run now.
 			if s.World.HasPendingSyncs() {
 				s.suspend(op)
-			} else {
-				s.expireInquiries()
+				return Paused
 			}
-			return true // no event or timer is left that may run now
+			s.expireInquiries()
+			return Settled
 		}
 		n += uint(fired)
 	}
