@@ -10,6 +10,9 @@ import "slices"
 // addEndlessRetries adds those terminal states. The search must have expanded all states.
 func (s *search) addEndlessRetries() {
 	for _, i := range s.endlessRetries() {
+		if s.isPollDue() {
+			s.poll()
+		}
 		if s.isDone() {
 			return
 		}

@@ -6,11 +6,13 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 // The search runs in rounds. In each round the workers expand the next states in parallel, that is,
 // they compute each state's successors. They only read the shared search state. Their results are
-// then merged in state order, so the search is the same with any number of workers.
+// then merged in state order, so the search is the same with any number of workers, and wherever its
+// rounds end.
 
 const (
 	// states that a worker takes at once; they are neighbours, so replays are short
@@ -20,6 +22,10 @@ const (
 	// a small round. Unless Options.Jobs is set, a worker gets at least this many states.
 	minShare = 8 * batchSize
 )
+
+// roundTime is how long a round may take. Progress is shown and keys are read only between two rounds, and one
+// state can take a thousand times as long as another.
+var roundTime = 100 * time.Millisecond
 
 // run expands states in the order of their discovery, until none is left.
 func (s *search) run() {
@@ -34,11 +40,7 @@ func (s *search) run() {
 	s.add(-1, s.worker(0).initialStates())
 	s.nextLevel = len(s.states)
 	for s.expanded < len(s.states) && !s.isDone() {
-		if s.options.Progress != nil {
-			s.options.Progress(s.progress())
-		}
-		s.stopped = s.options.Stop != nil && s.options.Stop()
-		if s.stopped {
+		if s.poll(); s.stopped {
 			return
 		}
 		s.lookahead = s.shouldLookAhead()
@@ -50,6 +52,17 @@ func (s *search) run() {
 		s.addEndlessRetries()
 	}
 }
+
+// poll reports the progress, asks whether the search must stop, and sets the deadline for the next poll.
+func (s *search) poll() {
+	if s.options.Progress != nil {
+		s.options.Progress(s.progress())
+	}
+	s.stopped = s.options.Stop != nil && s.options.Stop()
+	s.pollDeadline = time.Now().Add(roundTime)
+}
+
+func (s *search) isPollDue() bool { return !time.Now().Before(s.pollDeadline) }
 
 // mergeExpansions merges the expansions of the next n states, stopping at the first that is
 // missing.
@@ -79,8 +92,8 @@ func (s *search) worker(i int) *worker {
 	return s.workers[i]
 }
 
-// round expands the states whose entries in expansions are nil. It may leave some unexpanded if a
-// worker finds a violation.
+// round expands the states whose entries in expansions are nil. It leaves some unexpanded if its
+// time is up, or if a worker finds a violation.
 func (s *search) round(expansions []*expansion, jobs int) {
 	var taken atomic.Int64
 	var all sync.WaitGroup
@@ -96,7 +109,8 @@ func (s *search) round(expansions []*expansion, jobs int) {
 	}
 }
 
-// work expands batches of a round until none is left.
+// work expands batches of a round until none is left, or until the round's time is up. It expands at least one
+// state of its first batch that needs it, so the search always advances.
 func (w *worker) work(expansions []*expansion, taken *atomic.Int64) {
 	for to := 0; to < len(expansions); {
 		to = int(taken.Add(batchSize))
@@ -111,6 +125,9 @@ func (w *worker) work(expansions []*expansion, taken *atomic.Int64) {
 				if w.lookahead {
 					expansions[i] = nil // the expansion is incomplete
 				}
+				return
+			}
+			if w.isPollDue() {
 				return
 			}
 		}

@@ -3,6 +3,7 @@ package explore
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"conclave/util/testutil/testsize"
 )
@@ -29,6 +30,30 @@ func TestReportIsIndependentOfJobs(t *testing.T) {
 		}
 		if widest < 2*batchSize {
 			t.Errorf("%s: a frontier of %d states is too small for two workers", c.want, widest)
+		}
+	}
+}
+
+// A round whose time is up ends after one state, and the report stays the same.
+func TestShortRoundsDoNotChangeReport(t *testing.T) {
+	weak := strings.Replace(skew, "serializable", "snapshot", 1) + "CHECK SERIALIZABLE\n"
+	defer func(before time.Duration) { roundTime = before }(roundTime)
+	for script, o := range map[string]Options{transfer: {Crashes: 1, Dups: 1}, weak: {Drops: 1}} {
+		roundTime = time.Hour
+		want := mustExplore(t, script, o).Text()
+		roundTime = 0
+		for _, o.Jobs = range []int{1, 3} {
+			expanded, longestRound := 0, 0
+			o.Progress = func(p Progress) {
+				longestRound = max(longestRound, p.States-p.Left-expanded)
+				expanded = p.States - p.Left
+			}
+			if got := mustExplore(t, script, o).Text(); got != want {
+				t.Errorf("with short rounds on %d cores:\n%s\nwith long ones:\n%s", o.Jobs, got, want)
+			}
+			if o.Jobs == 1 && longestRound != 1 {
+				t.Errorf("a round has expanded %d states after its deadline", longestRound)
+			}
 		}
 	}
 }

@@ -3,6 +3,7 @@ package explore
 import (
 	"math"
 	"slices"
+	"time"
 
 	"conclave/engine"
 	"conclave/explain/verdict"
@@ -28,8 +29,8 @@ type Options struct {
 	// Together makes the report list the combinations of results that one run can have.
 	Together bool
 
-	// Progress is called before each round, and the search ends when Stop returns true. Either may
-	// be nil.
+	// Progress and Stop are called before each round, and so several times a second. The search ends when Stop
+	// returns true. Either may be nil.
 	Progress func(Progress)
 	Stop     func() bool
 	// Preview, if not nil, receives the results of each preview (preview.go) as text.
@@ -89,6 +90,8 @@ type search struct {
 	claims      claims
 	lookahead   bool // workers look ahead in this round (lookahead.go)
 	noLookahead bool // lookahead is disabled
+	// pollDeadline is the time at which Options.Progress and Options.Stop are due again.
+	pollDeadline time.Time
 
 	resultSets
 	previews *previews

@@ -308,7 +308,8 @@ func (x *expander) recordSuccessor(by transition) {
 		succ.checked, succ.violation = true, w.checkState()
 		// With lookahead, expand the new state at once, but only one level ahead (lookahead.go).
 		w.broken = succ.violation != ""
-		if !w.broken && x.lookahead && x.rank.depth == x.depth {
+		looksAhead := x.lookahead && x.rank.depth == x.depth
+		if !w.broken && looksAhead && !x.isPollDue() {
 			succ.next = w.expand(next, succ.omitted)
 		}
 	} else if succ.omitted > x.omitted {
