@@ -114,7 +114,7 @@ func (r *run) sessionConfig(c session.Config) session.Config {
 	return session.Config{
 		Nodes: c.Nodes, Seed: c.Seed, Splits: c.Splits, ReadFile: c.ReadFile, Lessons: c.Lessons,
 		Replicas: c.Replicas, Sites: c.Sites, Names: c.Names, Policy: session.KeepGoing,
-		Tooling: session.ToolingConfig{Exercises: c.Tooling.Exercises, LeavesViolations: true},
+		Tooling: session.ToolingConfig{Exercises: c.Tooling.Exercises, LeavesViolations: true, TuneGC: c.Tooling.TuneGC},
 	}
 }
 
