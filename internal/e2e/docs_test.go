@@ -53,12 +53,12 @@ func blocks(page, language string) (out []string) {
 // testedElsewhere lists the commands of the pages that need a terminal (TestReadmeOnTerminal), that
 // install the program (TestInstall), or that would run these tests again.
 var testedElsewhere = []string{
-	"./conclave", "./conclave dash", "./conclave dash in-doubt", "go install .", "go test ./...",
+	"conclave", "conclave dash", "conclave dash in-doubt", "go install .", "go test ./...",
 	"go test -v engine_test.go",
 }
 
 // slowCommand matches the commands of the pages that only the full tests and -update run.
-var slowCommand = regexp.MustCompile(`^\./conclave (load|bench|fuzz|explore|compare|test) `)
+var slowCommand = regexp.MustCompile(`^conclave (load|bench|fuzz|explore|compare|test) `)
 
 // newPageDir returns a directory with the program and the scripts. The program is the test binary: see
 // TestMain. If CONCLAVE_TEST_ARCHIVE names the files of a download, the directory has only those.
@@ -99,7 +99,7 @@ func TestPageCommands(t *testing.T) {
 	for _, path := range slices.Sorted(maps.Keys(all)) {
 		for line := range strings.Lines(strings.Join(blocks(all[path], "sh"), "")) {
 			command, _, _ := strings.Cut(line, "  #")
-			command = strings.Replace(strings.TrimSpace(command), "go run .", "./conclave", 1)
+			command = strings.Replace(strings.TrimSpace(command), "go run .", "conclave", 1)
 			if typed[command] || slices.Contains(testedElsewhere, command) ||
 				!runsAll && slowCommand.MatchString(command) {
 				continue
@@ -107,6 +107,7 @@ func TestPageCommands(t *testing.T) {
 			typed[command] = true
 			cmd := exec.Command("sh", "-c", command)
 			cmd.Dir = dir
+			cmd.Env = append(os.Environ(), "PATH="+dir+string(os.PathListSeparator)+os.Getenv("PATH"))
 			out, err := cmd.CombinedOutput()
 			if quiet := strings.Contains(line, " -o "); err != nil || quiet == (len(out) > 0) {
 				t.Errorf("%s: %s: %v\n%s", path, command, err, out)
@@ -210,7 +211,7 @@ func TestInstall(t *testing.T) {
 	}
 	page, dir := pages(t)["docs/reference/install.md"], t.TempDir()
 	clone := regexp.MustCompile("`(git clone URL conclave)`").FindStringSubmatch(page)[1]
-	install := regexp.MustCompile(`(?m)^go install \S+`).FindString(page)
+	install := regexp.MustCompile("run `(go install [^`]+)`").FindStringSubmatch(page)[1]
 	runIn(t, dir, clone, "URL", here)
 	t.Setenv("GOBIN", filepath.Join(dir, "bin"))
 	t.Setenv("GOPROXY", "off")
