@@ -27,9 +27,9 @@ var inlined = []string{"runtime", "internal/...", "github.com/tidwall/..."}
 // ones, such as node and participant, the download would exceed 10 MB.
 var inlinedInEngine = []string{"base", "codec", "mvcc", "sim"}
 
-// experiments turns off two parts of Go that are quicker but larger than what they replace. With them, a first
-// visit would exceed 10 MB.
-const experiments = "GOEXPERIMENT=nojsonv2,nosizespecializedmalloc"
+// experiments turns off a part of Go that is quicker but larger than what it replaces. A first visit may
+// transfer at most 11 MB.
+const experiments = "GOEXPERIMENT=nosizespecializedmalloc"
 
 const mainPackage = "conclave/internal/web/wasm"
 
