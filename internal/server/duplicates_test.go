@@ -23,12 +23,14 @@ import (
 	"conclave/util/testutil/pgtest"
 )
 
-const shop = `DROP TABLE IF EXISTS accounts, payments, ledger, jobs, tags;
+const shop = `DROP TABLE IF EXISTS accounts, payments, ledger, jobs, tags, docs;
 CREATE TABLE accounts (id int PRIMARY KEY, balance int, plan text, seen timestamptz, version int DEFAULT 1);
 CREATE TABLE payments (key text PRIMARY KEY, amount int);
 CREATE TABLE ledger (id serial PRIMARY KEY, n int, note text);
 CREATE TABLE jobs (id int PRIMARY KEY, state text DEFAULT 'new', tries int DEFAULT 0);
 CREATE TABLE tags (account int, tag text);
+CREATE TABLE docs (id int PRIMARY KEY, doc jsonb, log jsonb, lines text, seen timestamptz);
+INSERT INTO docs VALUES (1, '{"log": [{"a": "["}]}', '[]', '');
 INSERT INTO accounts (id, balance) VALUES (1, 100), (2, 100);
 INSERT INTO jobs (id) VALUES (1), (2), (3)`
 
@@ -80,6 +82,7 @@ const (
 	record   = "INSERT INTO ledger (n) VALUES (30)"
 	collect  = "UPDATE accounts SET balance = balance + (SELECT count(*) FROM jobs WHERE state = 'new'), seen = now() " +
 		"WHERE id = 1"
+	event  = `'{"event": "paid"}'`
 	upsert = "INSERT INTO accounts (id, balance) VALUES "
 	onID   = " ON CONFLICT (id) DO UPDATE SET balance = "
 )
@@ -141,6 +144,14 @@ var correctRetriers = []retrier{
 		"UPDATE accounts SET balance = balance + (SELECT count(*) FROM gone), seen = now() WHERE id = 1"},
 	{name: "settlement of marked rows", script: collect + "; UPDATE jobs SET state = 'done' WHERE state = 'new'",
 		want: hasNoVerdict},
+	{name: "merge", script: "UPDATE docs SET doc = doc || " + event + ", seen = now()"},
+	{name: "merge of a list", script: `UPDATE docs SET doc = doc || '{ "items": [{"id": 1}]}', seen = now()`},
+	{name: "merge of a time and a token",
+		script: "UPDATE docs SET doc = doc || jsonb_build_object('at', now(), 'token', {new}::text)"},
+	{name: "merge after another one", script: "UPDATE docs SET doc = doc || " + event,
+		between: `UPDATE docs SET doc = doc || '{"b": {"c": 1}}' WHERE id = 1`},
+	{name: "merge beside an ignored log", ignore: "docs.log",
+		script: "UPDATE docs SET doc = doc || " + event + ", log = log || " + event},
 	{name: "ignored arithmetic", script: "UPDATE accounts SET version = version + id", ignore: "accounts.version"},
 }
 
@@ -172,6 +183,18 @@ var wrongRetriers = []retrier{
 	{name: "parameter with casts",
 		script: "UPDATE accounts SET balance = (COALESCE(accounts.balance, 0)::int - CAST({request} AS int)) WHERE id = 1"},
 	{name: "append", script: "UPDATE jobs SET state = state || '!' WHERE id = 1"},
+	{name: "append of an object", script: "UPDATE docs SET log = log || " + event + "::jsonb", wantUpstream: passes},
+	{name: "append of a built object", wantUpstream: passes,
+		script: "UPDATE docs SET log = log || jsonb_build_object('at', now()), seen = now()"},
+	{name: "append of an object in an array", wantUpstream: hasNoVerdict,
+		script: "UPDATE docs SET log = log || jsonb_build_array(jsonb_build_object('event', 'paid'))"},
+	{name: "append to an inner array", wantUpstream: passes,
+		script: "UPDATE docs SET doc = doc || jsonb_build_object('log', (doc->'log') || " + event + "::jsonb)"},
+	{name: "append of an object to a text", script: "UPDATE docs SET lines = lines || " + event, wantUpstream: passes},
+	{name: "rate limit", wantUpstream: hasNoVerdict, script: "UPDATE accounts SET seen = now(), " +
+		"version = CASE WHEN seen < now() - interval '1 minute' THEN 1 ELSE version + 1 END"},
+	{name: "rate limit by the client's clock", wantUpstream: hasNoVerdict, script: "UPDATE accounts SET seen = {now}, " +
+		"version = CASE WHEN seen < now() - interval '1 minute' THEN 1 ELSE version + 1 END"},
 	{name: "append with a separator", script: "UPDATE jobs SET state = concat_ws(',', state, '!') WHERE id = 1",
 		wantUpstream: hasNoVerdict},
 	{name: "append of a column", script: "UPDATE jobs SET state = state || id WHERE id = 1", wantUpstream: hasNoVerdict},

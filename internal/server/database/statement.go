@@ -14,6 +14,7 @@ import (
 	"conclave/sql/conn"
 	"conclave/sql/exec"
 	"conclave/sql/parse"
+	"conclave/sql/schema"
 	"conclave/sql/sqlerr"
 	"conclave/sql/types"
 	"conclave/util/text/phrase"
@@ -202,14 +203,14 @@ func (c *Conn) runJob(r *exec.Run, written *fault.RowValues) error {
 		} else if err := c.chargeTxn(op, last); err != nil {
 			return c.rollbackAfter(err) // a savepoint would not free the memory
 		} else if written != nil && last.Err == nil {
-			recordRow(*written, op)
+			c.recordRow(*written, op)
 		}
 	}
 }
 
 // recordRow adds the row that an operation has written, if any. The key of an index or a sequence has @ or # before
 // its first slash.
-func recordRow(written fault.RowValues, op *engine.Op) {
+func (c *Conn) recordRow(written fault.RowValues, op *engine.Op) {
 	table, _, hasSlash := strings.Cut(op.Key, "/")
 	if !operation.Of(op.Kind).Writes() || !hasSlash || strings.ContainsAny(table, "@#") {
 		return
@@ -218,7 +219,28 @@ func recordRow(written fault.RowValues, op *engine.Op) {
 	if op.New != nil {
 		value = *op.New
 	}
-	written.Add(op.Key, value)
+	var columns map[string]types.Value
+	if strings.Contains(value, "{") { // only a row with a JSON object is worth decoding
+		columns = decodeColumns(c.db.console.Catalog().Look(&c.SQL.Txn, table), engine.Pair{Key: op.Key, Value: value})
+	}
+	written.Add(op.Key, value, columns)
+}
+
+// decodeColumns returns the values of a row by the names of their columns. It returns nil if the table is nil, or if the
+// pair is no row of it.
+func decodeColumns(table *schema.Table, pair engine.Pair) map[string]types.Value {
+	if table == nil {
+		return nil
+	}
+	row := make(types.Row, len(table.Columns))
+	if _, ok := table.DecodeRow([]engine.Pair{pair}, row); !ok {
+		return nil
+	}
+	columns := map[string]types.Value{}
+	for i, column := range table.Columns {
+		columns[column.Name] = row[i]
+	}
+	return columns
 }
 
 // preparedText returns the text of st if the client has sent an EXECUTE for it, and otherwise nil.

@@ -3,6 +3,8 @@ package fault
 import (
 	"slices"
 	"strconv"
+
+	"conclave/util/text/lazy"
 )
 
 // This file finds the arithmetic that a retry has repeated on a column, and the other inputs of that arithmetic.
@@ -11,7 +13,7 @@ import (
 //
 //	SET n = n + pending, pending = 0                                  it empties another input
 //	SET n = n + (SELECT count(*) FROM queue); DELETE FROM queue       it deletes the rows of an input
-//	SET n = CASE WHEN paid THEN n ELSE n - 30 END, paid = true        it sets a column that the CASE tests
+//	SET n = CASE WHEN paid THEN n ELSE n - 30 END, paid = true        it gives a constant to a column that the CASE tests
 
 // mayChangeAgain reports whether an assignment of w repeats arithmetic on its own column, without such a sign.
 func (p pair) mayChangeAgain(w *write, a assignment) bool {
@@ -57,20 +59,27 @@ func (ts terms) isArithmeticAt(i int) bool {
 	return ts.isAt(i, "+", "-", "*", "/", "^", "||")
 }
 
-// mayAppend reports whether a chain of || in w can make a column longer each time. It cannot if an operand is a JSON
-// object, since a merge of objects is idempotent, or if all the other operands are empty constants.
-func (w *write) mayAppend(chain terms, column string) (result bool) {
+// mayAppend reports whether a chain of || in w can make a column longer each time. It cannot if each operand is the
+// column, an empty constant, or a JSON object, which counts as merged. Beside an object, a part of the column such as
+// doc->'tags' counts as the column.
+func (w *write) mayAppend(chain terms, column string) bool {
+	var operands []terms
 	for _, operand := range chain.split("||") {
-		operand = w.resolve(operand.core()).core()
-		constant, isConstant := constantOf(operand)
-		if isJSONObject(constant) || operand.has("jsonb_build_object") {
-			return false
-		}
-		isEmpty := isConstant && !changesOperand("||", constant)
-		isOwn := operand.isColumn(column) && w.usesOld(operand, column)
-		result = result || (!isEmpty && !isOwn)
+		operands = append(operands, w.resolve(operand.core()).core())
 	}
-	return result
+	isMerge := slices.ContainsFunc(operands, terms.isObject)
+	return slices.ContainsFunc(operands, func(operand terms) bool {
+		constant, isConstant := constantOf(operand)
+		isEmpty := isConstant && !changesOperand("||", constant)
+		isOwn := (isMerge || operand.isColumn(column)) && w.usesOld(operand, column)
+		return !isEmpty && !isOwn && !operand.isObject()
+	})
+}
+
+// isObject reports whether an operand is itself a JSON object. An array that contains one is not.
+func (ts terms) isObject() bool {
+	constant, _ := constantOf(ts)
+	return isJSONObject(constant) || (ts.isAt(0, "jsonb_build_object") && ts.index(")") == len(ts)-1)
 }
 
 // expressionBounds has the words at which an arithmetic expression ends.
@@ -91,8 +100,8 @@ func (ts terms) expressionAround(i int) (start, end int) {
 }
 
 // neutralizes reports whether e, a write of the first attempt, has emptied another input of an assignment of w, or
-// has set a column that its CASE tests. An input that the attempt also fills does not count, since the retry fills it
-// again. Nor does an input that makes the result NULL, as the sum of no rows does.
+// has given a constant to a column that its CASE tests. An input that the attempt also fills does not count, since the
+// retry fills it again. Nor does an input that makes the result NULL, as the sum of no rows does.
 func (p pair) neutralizes(e, w *write, a assignment) bool {
 	sources := w.withSources(a.value)
 	replacesNull := sources.has("coalesce", "case")
@@ -108,7 +117,7 @@ func (p pair) neutralizes(e, w *write, a assignment) bool {
 		isEmptied := e.empties(set) && isInputOf(a.value, set.column) && p.first.onlyEmpties(e.table, set.column)
 		mayBeNull := e.assignsNull(set) && !replacesNull
 		isTested := slices.ContainsFunc(a.value.caseTests(), func(test terms) bool { return isInputOf(test, set.column) })
-		if (isEmptied && !mayBeNull) || isTested {
+		if (isEmptied && !mayBeNull) || (isTested && e.assignsConstant(set)) {
 			return true
 		}
 	}
@@ -159,6 +168,17 @@ func (w *write) empties(a assignment) bool {
 func (w *write) assignsNull(a assignment) bool {
 	value := w.resolve(a.value).core()
 	return len(value) == 1 && (value[0].isNull || value[0].is("null"))
+}
+
+// timeText matches a constant that has a date or a time of day, or that PostgreSQL reads as the present.
+var timeText = lazy.Regexp(`(?i)\d{4}-\d\d-\d\d|\d\d:\d\d|^(now|today)$`)
+
+// assignsConstant reports whether an assignment of w sets its column to NULL, or to a constant that is no time. A CASE
+// that tests a time is usually the window of a rate limit, within which the retry counts again.
+func (w *write) assignsConstant(a assignment) bool {
+	constant, isConstant := constantOf(w.resolve(a.value.core()).core())
+	_, isUnixTime := parseTime(constant)
+	return w.assignsNull(a) || (isConstant && !isUnixTime && !timeText().MatchString(constant))
 }
 
 // caseTests returns the conditions of each CASE in the terms, and the operand of CASE x WHEN.

@@ -13,9 +13,10 @@ import (
 func TestRepeatedArithmetic(t *testing.T) {
 	set := func(assignments string) string { return "UPDATE t SET " + assignments + " WHERE id = 1" }
 	const total = "(SELECT coalesce(sum(x), 0) FROM queue)"
+	const rateLimit = "n = CASE WHEN seen < now() - interval '1 minute' THEN 1 ELSE n + 1 END, seen = "
 	args := []types.Value{types.OfInt(30), types.OfInt(0), {}}
 	for want, scripts := range map[verdict.Verdict][]string{
-		verdict.Fail: {set("n = n - 30"), set("n = n - fee, m = m + 1")},
+		verdict.Fail: {set("n = n - 30"), set("n = n - fee, m = m + 1"), set(`times = times || '{"12:30"}'`)},
 		verdict.None: {
 			set("n = n - 30 - 1"), set("n = n - fee"), set("n = n - $1 * $1"), set("n = greatest(n - 30, 0)"),
 			set("n = round(n * 1.05, 2)"), set("n = n ^ 2"), set("n = n - 0"), set("n = (SELECT n - 30)"),
@@ -38,6 +39,11 @@ func TestRepeatedArithmetic(t *testing.T) {
 			set("n = n + "+total) + "; DELETE FROM other WHERE id = 1",
 			set("n = CASE WHEN n >= 30 THEN n - 30 ELSE n END"),
 			set("n = CASE WHEN due THEN n - fee ELSE n END, fee = 1"),
+			// The column that the CASE tests gets a time, or no constant.
+			set(rateLimit + "now()"), set(rateLimit + "'2030-01-01 10:00:00+00'"), set(rateLimit + "'2030-01-01'::date"),
+			set(rateLimit + "'now'"), set(rateLimit + "other"),
+			// An operand contains an object, but is none.
+			set("doc = doc || jsonb_build_array(jsonb_build_object('a', 1))"), set(`doc = doc || '{"a": 1}' || '[1]'`),
 			// Each attempt fills the input before it empties it.
 			set("fee = 30") + "; " + set("n = n - fee, fee = 0"),
 			"INSERT INTO queue VALUES (1); " + set("n = n + "+total) + "; DELETE FROM queue WHERE id = 1",
@@ -60,6 +66,9 @@ func TestRepeatedArithmetic(t *testing.T) {
 			"WITH gone AS (DELETE FROM queue RETURNING x) " +
 				set("n = n + (SELECT coalesce(sum(x), 0) FROM gone)"),
 			set("n = CASE WHEN paid THEN n ELSE n - 30 END, paid = true"),
+			set("n = CASE WHEN due IS NULL THEN n ELSE n - 30 END, due = NULL"),
+			set("n = CASE WHEN request = $1 THEN n ELSE n - 30 END, request = $1"),
+			set(`doc = jsonb_set(doc, '{a}', doc->'a' || '{"b": 1}')`), set(`doc = (doc - 'a') || jsonb_build_object('b', 2)`),
 			set("n = n - CASE state WHEN 'new' THEN 30 ELSE 0 END, state = 'done'"),
 		},
 	} {

@@ -1,20 +1,68 @@
 package fault
 
-import "hash/maphash"
+import (
+	"hash/maphash"
+	"strings"
+
+	"conclave/sql/types"
+)
 
 // maxRowValues bounds the rows that are kept of one statement.
 const maxRowValues = 1000
 
 var hashSeed = maphash.MakeSeed()
 
-// RowValues maps the keys of the rows that a statement has written to their new values. Both are hashed.
-type RowValues map[uint64]uint64
+// RowValues maps the hashed keys of the rows that a statement has written to their new values.
+type RowValues map[uint64]rowValue
 
-// Add records a write. The value of a deleted row is "".
-func (r RowValues) Add(key, value string) {
-	if len(r) < maxRowValues {
-		r[maphash.String(hashSeed, key)] = maphash.String(hashSeed, value)
+type rowValue struct {
+	hash uint64
+	// numObjects has the result of countListedObjects for each column in which that is not 0.
+	numObjects map[string]int
+}
+
+// Add records a write. The value of a deleted row is "". columns has the row's values by name. It may be nil
+// if the row has no JSON object.
+func (r RowValues) Add(key, value string, columns map[string]types.Value) {
+	if len(r) >= maxRowValues {
+		return
 	}
+	row := rowValue{hash: maphash.String(hashSeed, value)}
+	if columns != nil {
+		row.numObjects = map[string]int{}
+	}
+	for name, v := range columns {
+		if n := countListedObjects(v); n > 0 {
+			row.numObjects[name] = n
+		}
+	}
+	r[maphash.String(hashSeed, key)] = row
+}
+
+// countListedObjects returns the number of JSON objects that a value has in arrays, or in a text. The operator || raises
+// that number each time that it appends an object. A repeated merge does not, even if it sets a new time.
+func countListedObjects(v types.Value) (n int) {
+	text := v.String()
+	if v.Type != types.JSON && v.Type != types.JSONB {
+		return strings.Count(text, "{")
+	}
+	openArrays, isInString := 0, false
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '\\':
+			i++
+		case c == '"':
+			isInString = !isInString
+		case isInString:
+		case c == '[':
+			openArrays++
+		case c == ']':
+			openArrays--
+		case c == '{' && openArrays > 0:
+			n++
+		}
+	}
+	return n
 }
 
 func (r RowValues) hasKeyOutside(other RowValues) bool {
