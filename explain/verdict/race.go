@@ -31,11 +31,3 @@ type PreemptionBound struct {
 func (l PreemptionBound) Message() string {
 	return "schedules with more than " + phrase.Count(l.Preemptions, "preemption") + " were not tried"
 }
-
-// OnlyReplayed means that --replay has replaced the search.
-type OnlyReplayed struct{ notChecked }
-
-// Message implements Limit.
-func (OnlyReplayed) Message() string {
-	return "--replay checks one schedule, and searches no others"
-}

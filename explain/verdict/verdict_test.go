@@ -11,7 +11,7 @@ func TestJudge(t *testing.T) {
 		exitCode     int
 	}{
 		{"a complete check", false, nil, 0},
-		{"limits beside a pass", false, []Limit{down, UnendedTxn{}, NoOverlap{}, PreemptionBound{}, OnlyReplayed{}}, 0},
+		{"limits beside a pass", false, []Limit{down, UnendedTxn{}, NoOverlap{}, PreemptionBound{}}, 0},
 		{"a gap", false, []Limit{down, UntestedVersions{}}, 2},
 		{"a gap in one row", false, []Limit{InRows{Limit: UnknownDependency{}}}, 2},
 		{"a violation and a gap", true, []Limit{UntestedVersions{}}, 1},

@@ -26,7 +26,9 @@ the database in DATABASE_URL and the PG* variables. Quote each whole command:
 A suite is a TOML file whose keys are the flags below, with a table [commands]
 of names and shell commands. Each pair of the named commands is raced.`,
 		Tail: `The exit code is 1 for a race, fault or invariant, and 2 if there is no verdict.
-The warnings are error, conflict, partial, answer, overwrite, queue and order.`,
+The warnings error, conflict, and answer after a late read pass. The warnings
+partial, overwrite, queue, order, and answer after a retry may hide damage, so
+they leave no verdict until you --accept them.`,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) { declareFlags(opts, f) },
 		Run: func(o *repl.Options, args []string) int {
 			opts.Commands = args
@@ -59,7 +61,7 @@ func declareFlags(opts *Options, f *flag.FlagSet) {
 	f.Func("invariant", "`SQL` that must return true after every run; repeatable",
 		flagvalue.List(&opts.Invariants))
 	f.Func("ignore", "do not compare `NAME`: table.column or stdout; repeatable", flagvalue.List(&opts.Ignore))
-	f.Func("replay", "run only the schedule `S`, which a report has printed", func(v string) error {
+	f.Func("replay", "run a report's schedule `S`; if it passes, search on", func(v string) error {
 		schedule, err := search.Parse(v)
 		opts.Replay = &schedule
 		return err
@@ -82,7 +84,7 @@ func declareFlags(opts *Options, f *flag.FlagSet) {
 		return nil
 	})
 	f.BoolVar(&opts.InvariantsOnly, "invariants-only", false, "judge by --invariant alone")
-	f.Func("accept", "the finding with this `ID` does not fail; repeatable", flagvalue.List(&opts.Accept))
+	f.Func("accept", "the finding with this `ID` passes; repeatable", flagvalue.List(&opts.Accept))
 	f.Func("expect-failure", "command `NAME` (or A, B, C) is meant to fail; repeatable", flagvalue.List(&opts.ExpectFailure))
 	f.Func("fail-on", "exit with 1 for these `KINDS` of warning, or for incomplete", opts.AddFailOn)
 	f.BoolVar(&opts.AllowsIncomplete, "allow-incomplete", false, "an incomplete search without a finding passes")

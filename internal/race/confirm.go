@@ -173,7 +173,7 @@ func (x *explorer) checkInvariants(ctx context.Context, r *run, mode runMode) er
 		if slices.Contains(again.violated, sql) {
 			x.report.Findings = append(x.report.Findings, &v.Finding)
 		} else {
-			x.noteUnconfirmed(cmp.Or(x.report.Races, x.report.Faults, x.report.Replay, new(report.Search)), r, again)
+			x.noteUnconfirmed(cmp.Or(x.report.Races, x.report.Faults, new(report.Search)), r, again)
 		}
 	}
 	return nil

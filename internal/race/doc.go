@@ -31,6 +31,8 @@
 // After a fault that hides a commit, a command that has retried is also compared with a second call of itself
 // (retry.go). If it ends like that call, it gets the warning answer or, if it has undone its change, a fault.
 //
+// The warnings conflict and error, and the answer of a late read, pass. Any other leaves no verdict until it is accepted.
+//
 // A serial outcome can still hide damage in a value that varies. overwrite.go and chain.go look for that in
 // the text and the order of the statements. An assignment that names its own column, as in CASE ... ELSE token
 // END, counts as an update in place, unless it is COALESCE of a constant or sets a top-level field of JSON.

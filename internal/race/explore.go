@@ -37,23 +37,9 @@ type explorer struct {
 	stalls int
 }
 
-// searchOrReplay is like search. A stored schedule may be from a version that held fewer requests. If its
-// replay has no finding, it is therefore replayed in the ways of those versions too.
-func (e *environment) searchOrReplay(ctx context.Context, r *report.Report) error {
-	_, err := e.search(ctx, r, gate.HoldUnlessPlain)
-	mayDiffer := func(event report.Event) bool { return event.Request.IsImplicitCommit() || event.Request.Before != nil }
-	for _, holding := range []gate.Holding{gate.HoldUnlockedReads, gate.HoldNone} {
-		if err == nil && r.Findings == nil && slices.ContainsFunc(r.Replayed, mayDiffer) {
-			r.Clear()
-			_, err = e.search(ctx, r, holding)
-		}
-	}
-	return err
-}
-
 // search fills in a report. It starts again whenever it finds what has disturbed it.
-func (e *environment) search(ctx context.Context, r *report.Report, holding gate.Holding) (*explorer, error) {
-	e.holding = holding
+func (e *environment) search(ctx context.Context, r *report.Report) (*explorer, error) {
+	e.holding = gate.HoldUnlessPlain
 	for start := time.Now(); ; r.Clear() {
 		x := newExplorer(e, r)
 		err := x.explore(ctx)
@@ -101,8 +87,8 @@ func newExplorer(e *environment, r *report.Report) *explorer {
 	}
 }
 
-// explore runs the serial orders, the schedules with one preemption, the faults, and then the other
-// schedules. The faults are thus tried even if the schedules are too many for the budget.
+// explore runs the serial orders, the schedule of --replay, the schedules with one preemption, the faults, and then
+// the other schedules. The faults are thus tried even if the schedules are too many for the budget.
 func (x *explorer) explore(ctx context.Context) error {
 	x.budget = budget{time: x.opts.TimeLimit, runs: x.opts.RunLimit, start: time.Now()}
 	x.runner.progress.Show("running the commands one after another")
@@ -115,8 +101,10 @@ func (x *explorer) explore(ctx context.Context) error {
 		return errRestart
 	}
 	x.budget.start = x.budget.start.Add(time.Since(watchStart))
-	if x.opts.Replay != nil {
-		return x.replay(ctx, *x.opts.Replay)
+	if x.report.Replay != nil {
+		if err := x.replay(ctx, *x.report.Replay); err != nil || x.report.EndsWithReplay() {
+			return err
+		}
 	}
 	for _, base := range serial {
 		if err := x.checkInvariants(ctx, base.samples[0], runMode{isSerial: true}); err != nil {
@@ -146,10 +134,7 @@ func (x *explorer) explore(ctx context.Context) error {
 // runSerially runs the orders that the verdicts need, checks that they can be used, and applies --ignore.
 func (x *explorer) runSerially(ctx context.Context) (all []*baseline, err error) {
 	sets := []search.Set{x.everyone()}
-	switch replay := x.opts.Replay; {
-	case replay != nil && replay.Fault != "":
-		sets = []search.Set{replay.Commands()}
-	case replay == nil && x.report.Races == nil:
+	if x.report.Races == nil {
 		sets = nil
 		for _, command := range x.distinctCommands() {
 			sets = append(sets, 1<<command)
@@ -387,24 +372,4 @@ func (x *explorer) runSchedule(ctx context.Context, schedule search.Schedule, mo
 	}
 	x.note("The application stopped working after the fault %s, and was restarted.", schedule.Fault)
 	return r, x.runner.restartApp(ctx)
-}
-
-// replay runs the schedule of --replay. A schedule that names one command runs it alone.
-func (x *explorer) replay(ctx context.Context, schedule search.Schedule) error {
-	isAlone := schedule.Fault == "" && len(schedule.Segments) == 1 && schedule.Segments[0].Turns == 0
-	mode := runMode{isSerial: isAlone}
-	r, err := x.runSchedule(ctx, schedule, mode)
-	switch {
-	case err != nil:
-		return err
-	case r.stall != nil:
-		return fmt.Errorf("%w %v: it does not go on while another command is held", r.stall, schedule)
-	case schedule.Fault != "" && r.hit == nil:
-		return fmt.Errorf("the fault of %v has not fired: the command has fewer commits that write", schedule)
-	}
-	x.report.Replay.IsFinished, x.report.Replayed = true, r.events
-	if isAlone {
-		return x.checkInvariants(ctx, r, mode)
-	}
-	return x.examine(ctx, r, x.report.Replay)
 }

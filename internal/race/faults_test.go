@@ -19,6 +19,14 @@ func TestReportsOnRetries(t *testing.T) {
 		{"retrying pay_with_new_key", "mutex.name differs between the attempts", "Give each request"},
 		{"retrying order 1", "Give each request", "differs between the attempts"},
 		{"retrying place_order", "account = NULL, token = ", "undoes"},
+		{"retrying pay_with_key 'UPDATE accounts SET version = version + 1'", "or --ignore accounts.version", "idempotency"},
+		{"retrying pay_with_key 'INSERT INTO log VALUES (1)'", "or --ignore log ", "idempotency"},
+		{`request() { sql "INSERT INTO log VALUES ('$(random_key)')" && pay_with_key; }; retrying request`,
+			"only one row in mutex", "idempotency"},
+		{"retrying sql 'UPDATE accounts SET balance = balance - 1, version = version + 1'", "or --ignore accounts ", "mutex"},
+		{"retrying sql 'INSERT INTO log VALUES (1); UPDATE accounts SET version = version + 1'", "Give each", "--ignore"},
+		{"retrying sql 'INSERT INTO accounts VALUES (3, 5) ON CONFLICT (id) DO UPDATE SET balance = accounts.balance + 5'",
+			"Give each request", "only one row"},
 	} {
 		opts := Options{Commands: programs(c.program), Replay: schedule("A:unknown-committed@1")}
 		code, out, _ := runCommand(t, opts)

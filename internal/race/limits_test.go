@@ -69,7 +69,7 @@ func TestQualifiedPassWithPostgres(t *testing.T) {
 	}{
 		{"add 1 1", func(*Options) {}, "", false},
 		{"lost_update", func(o *Options) { o.Preemptions = new(int) }, "more than 0 preemptions", true},
-		{"lost_update", func(o *Options) { o.Replay, o.Only = schedule("A,B"), "" }, "--replay checks one", true},
+		{"lock_row", func(o *Options) { o.Replay = schedule("A,B") }, "The search for races that followed it", false},
 		{"lost_update", func(o *Options) { o.Accept = ids }, "Accepted: " + ids[0], false},
 		{"add 1 1", func(o *Options) { o.Ignore = []string{"accounts.balance"} }, "--ignore: accounts.balance", false},
 		{"add 1 1", func(o *Options) { o.Invariants, o.InvariantsOnly = []string{"SELECT true"}, true },

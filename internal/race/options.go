@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -156,7 +157,7 @@ func (opts *Options) setDefaults() {
 
 // newReport returns the empty report of a search. names is nil outside a suite.
 func (opts *Options) newReport(commands, names []string) *report.Report {
-	r := &report.Report{Commands: commands, Names: names, Preemptions: *opts.Preemptions}
+	r := &report.Report{Commands: commands, Names: names, Preemptions: *opts.Preemptions, Replay: opts.Replay}
 	arguments := r.Titles()
 	if len(arguments) == 2 && arguments[0] == arguments[1] {
 		arguments = arguments[:1]
@@ -165,20 +166,22 @@ func (opts *Options) newReport(commands, names []string) *report.Report {
 	for _, argument := range arguments {
 		r.Invocation = append(r.Invocation, shellword.Quote(argument))
 	}
-	if opts.Replay == nil && opts.Only != "faults" {
+	hasRaces, hasFaults := opts.Only != "faults", opts.Only != "races"
+	if opts.Replay != nil {
+		hasFaults = runsOneCommand(*opts.Replay)
+		hasRaces = !hasFaults
+	}
+	if hasRaces {
 		r.Races = new(report.Search)
 	}
-	if opts.Replay == nil && opts.Only != "races" {
+	if hasFaults {
 		r.Faults = new(report.Search)
-	}
-	if opts.Replay != nil {
-		r.Replay = new(report.Search)
 	}
 	return r
 }
 
-// replayFlags returns the flags that a replay needs besides --replay, quoted for a shell. A flag and its
-// value are one element.
+// replayFlags returns the flags that a replay and the search after it need besides --replay, quoted for a shell.
+// A flag and its value are one element.
 func (opts *Options) replayFlags() (words []string) {
 	add := func(flag string, values ...string) {
 		for _, value := range values {
@@ -200,6 +203,19 @@ func (opts *Options) replayFlags() (words []string) {
 	add("--expect-failure", opts.ExpectFailure...)
 	if opts.Timeout != 0 {
 		add("--timeout", opts.Timeout.String())
+	}
+	if opts.TimeLimit != 0 {
+		add("--time-limit", opts.TimeLimit.String())
+	}
+	if opts.RunLimit != 0 {
+		add("--run-limit", strconv.Itoa(opts.RunLimit))
+	}
+	if opts.Preemptions != nil {
+		add("--preemptions", strconv.Itoa(*opts.Preemptions))
+	}
+	add("--accept", opts.Accept...)
+	if opts.AllowsIncomplete {
+		words = append(words, "--allow-incomplete")
 	}
 	if opts.Strict {
 		words = append(words, "--strict")

@@ -240,11 +240,8 @@ var verdicts = []verdictCase{
 	{name: "a snapshot before the first step", kinds: "race", needsUpstream: true, opts: Options{
 		Commands: programs("early_snapshot"), Replay: schedule("A1,B,A"),
 	}},
-	{name: "a replay in which some commits are turns", kinds: "race", opts: Options{
+	{name: "a replay that a held commit has moved", kinds: "race", opts: Options{
 		Commands: programs("sql 'DELETE FROM mutex'; log_once"), Replay: schedule("A2,B,A"),
-	}},
-	{name: "a replay in which no commit is a turn", kinds: "race", opts: Options{
-		Commands: programs("spend_if_funded 3; lost_update"), Replay: schedule("A2,B,A"),
 	}},
 	{name: "replay", kinds: "race", opts: Options{Commands: programs("lost_update"), Replay: schedule("A1,B,A")}},
 	{name: "replay after the fix", opts: Options{Commands: programs("lock_row"), Replay: schedule("A1,B,A")}},

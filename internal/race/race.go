@@ -86,7 +86,7 @@ func explore(ctx context.Context, o *repl.Options, opts *Options, progress *prog
 		r := opts.newReport(commands, append([]string(nil), names...))
 		r.NeedsWrite = opts.needsWrite()
 		result.Reports = []*report.Report{r}
-		err = e.searchOrReplay(ctx, r)
+		_, err = e.search(ctx, r)
 	}
 	if err == nil {
 		noteUntestedCommands(opts, result.Reports)

@@ -197,7 +197,6 @@ func TestNoVerdictWithPostgres(t *testing.T) {
 		"one column of type boolean":  {Commands: programs("add 1 1"), Invariants: []string{"SELECT 1"}},
 		"did you mean accounts.id":    {Commands: programs("add 1 1"), Ignore: []string{"acounts.id"}},
 		"altered or dropped a table":  {Commands: programs("sql 'ALTER TABLE log ADD IF NOT EXISTS n int'")},
-		"fewer commits that write":    {Commands: programs("add 1 1"), Replay: schedule("A:conflict@2")},
 		"answers: 403 (exit code 22)": {Commands: programs("total >/dev/null; echo 403; exit 22")},
 		"no command writes":           {Commands: programs("sql 'BEGIN; DELETE FROM log; ROLLBACK; SELECT md5(entry) FROM log'")},
 		"pg_dump --no-owner":          {Commands: programs("sql 'DELETE FROM missing'")},

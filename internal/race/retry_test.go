@@ -117,18 +117,47 @@ func TestRetriesThatEndLikeASecondCall(t *testing.T) {
 		code              int
 		has               string
 	}{
-		{"logging withdraw_if_funded paid declined", lostReply, 0, "answer (warning)"},
-		{"retrying withdraw_if_funded paid declined", lostReply, 0, "this run declined normal paid"},
-		{"logging withdraw_if_funded 200 402", "A:disconnect-committed@1", 0, "answer (warning)"},
+		{"logging withdraw_if_funded paid declined", lostReply, 2, "answer (warning)"},
+		{"retrying withdraw_if_funded paid declined", lostReply, 2, "this run declined normal paid"},
+		{"logging withdraw_if_funded 200 402", "A:disconnect-committed@1", 2, "answer (warning)"},
 		{"logging switch", lostReply, 1, "undoes it, and reports no failure"},
+		{"logging withdraw_if_funded paid declined", "A:unknown-aborted@1", 2, "A:unknown-aborted@1 found nothing."},
+		{`logging sql "INSERT INTO mutex VALUES ('ann')" || echo taken`, lostReply, 2, "answer (warning)"},
+		{"sign_up taken taken", lostReply, 2, "this run taken normal welcome"},
+		{"retrying claim_job", lostReply, 2, "this run taken normal yours"},
+
+		// These programs are correct.
 		{"logging withdraw_if_funded paid paid", lostReply, 0, "No findings"},
-		{"logging withdraw_if_funded paid declined", "A:unknown-aborted@1", 0, "No findings"},
 		{"withdraw_or_doubt", lostReply, 0, "No findings"},
-		{`logging sql "INSERT INTO mutex VALUES ('ann')" || echo taken`, lostReply, 0, "No findings"},
+		{"sign_up taken unknown", lostReply, 0, "No findings"},
+		{"sign_up welcome welcome", lostReply, 0, "No findings"},
+		{"insert_unless_found", lostReply, 0, "No findings"},
 	} {
 		code, out, _ := runCommand(t, Options{Commands: programs(c.program), Replay: schedule(c.schedule)})
 		if code != c.code || !strings.Contains(strings.Join(strings.Fields(out), " "), c.has) {
 			t.Errorf("%+v: got %d and\n%s", c, code, out)
+		}
+	}
+}
+
+func TestAcceptedAnswerOfASecondCall(t *testing.T) {
+	needPsql(t)
+	opts := Options{Commands: programs(`retrying withdraw_if_funded paid "$ANSWER"`), Only: "faults"}
+	t.Setenv("ANSWER", "already yours")
+	accepted := race(t, opts).ids()
+	for _, c := range []struct {
+		answer string
+		accept []string
+		code   int
+	}{
+		{"already yours", accepted, 0},
+		{"already taken", accepted, 2},
+		{"already yours", []string{"answer-6a3a54a4"}, 0}, // as 6352d5ed8 has printed it
+	} {
+		t.Setenv("ANSWER", c.answer)
+		opts.Accept = c.accept
+		if r := race(t, opts); r.Code != c.code || len(r.Findings) != 1 {
+			t.Errorf("%+v: got %+v", c, r)
 		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"conclave/internal/race/gate"
 	"conclave/internal/race/report"
 	"conclave/internal/race/search"
 )
@@ -53,7 +52,7 @@ func runSuite(ctx context.Context, e *environment, result *report.Result) error 
 func searchCase(ctx context.Context, e *environment, result *report.Result, r *report.Report) (
 	*explorer, error) {
 	result.Reports = append(result.Reports, r)
-	x, err := e.search(ctx, r, gate.HoldUnlessPlain)
+	x, err := e.search(ctx, r)
 	if err == nil || ctx.Err() != nil {
 		return x, ctx.Err()
 	}

@@ -20,8 +20,7 @@ type Holding uint8
 const (
 	HoldUnlessPlain Holding = iota // that of every statement that may write, unless isPlain is true
 	HoldAll
-	HoldUnlockedReads // only that of a write that reads without a lock; for schedules of an earlier version
-	HoldNone
+	HoldNone // for a run with a fault, in which one command runs alone
 )
 
 var (
@@ -57,8 +56,6 @@ func (c *conn) holdsCommitOf(st *Statement) bool {
 	switch {
 	case c.inBlock, g.holding == HoldNone:
 		return false
-	case g.holding == HoldUnlockedReads && !st.IsIndirect && !slices.ContainsFunc(st.Parts, Part.ReadsUnlocked):
-		return st.Kind == statement.Write && st.Parts[0].Rechecks() && !g.catalog.isPlain(st)
 	case st.Kind == statement.DDL: // only CREATE TABLE AS runs its query
 		return st.Has("table") && st.Has("select") && (st.isVolatile || st.Has("returning"))
 	case st.Kind == statement.Procedure: // inside a transaction block it could not commit

@@ -1,6 +1,9 @@
 package outcome
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestWithoutLog(t *testing.T) {
 	usual := &Answer{Stdout: "order 7\npaid 30\n"}
@@ -42,5 +45,19 @@ func TestMissingWrites(t *testing.T) {
 	// The ID of a finding is made of what differs, so the value must not be added to another difference.
 	if d := f.Compare(Outcome{Changes: f.run("plain +1|a")}, want); len(d.Tables) != 1 {
 		t.Errorf("got %+v", d)
+	}
+}
+
+func TestConstantWords(t *testing.T) {
+	for answers, want := range map[[2]string]string{
+		{"already yours", "retrying\nalready yours"}:           "0 already yours",
+		{`{"status":409,"id":7}`, `{"status":409,"id":7}`}:     "0 status 409 id",
+		{"token abcd-12ef", "token 34cd-56ef"}:                 "0 token",
+		{"taken Sat Jan 9 8:01 PM", "taken Sat Jan 9 8:01 PM"}: "0 taken",
+	} {
+		words := (&Answer{Stdout: answers[0]}).ConstantWords(&Answer{Stdout: answers[1]})
+		if got := strings.Join(words, " "); got != want {
+			t.Errorf("%q: got %q, want %q", answers, got, want)
+		}
 	}
 }

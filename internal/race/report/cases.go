@@ -25,8 +25,8 @@ type testCase struct {
 func (r *Result) cases() (all []testCase) {
 	for _, report := range r.Reports {
 		var own []testCase
-		if search := cmp.Or(report.Races, report.Replay); search != nil {
-			own = append(own, testCase{class: "races", name: report.name(), in: report, search: search})
+		if report.Races != nil || report.EndsWithReplay() {
+			own = append(own, testCase{class: "races", name: report.name(), in: report, search: report.Races})
 		}
 		for command, line := range report.Commands {
 			// With --only races, a command of a suite still runs alone, which can go wrong.
@@ -71,6 +71,10 @@ func (r *Result) verdictOn(c testCase) (word, reason string) {
 	if !isComplete {
 		parts = append(parts, incomplete)
 	}
+	needsJudgement := slices.ContainsFunc(c.findings, r.needsJudgement)
+	if needsJudgement && !slices.ContainsFunc(c.findings, r.fails) {
+		parts = append(parts, "no verdict")
+	}
 	word = passed
 	switch {
 	case slices.ContainsFunc(c.findings, r.fails):
@@ -79,7 +83,7 @@ func (r *Result) verdictOn(c testCase) (word, reason string) {
 		return noVerdict, "no verdict"
 	case !isComplete && r.onIncomplete() == verdict.Fail:
 		word = failed
-	case !isComplete && r.onIncomplete() == verdict.None:
+	case needsJudgement, !isComplete && r.onIncomplete() == verdict.None:
 		word = noVerdict
 	case c.in.Skipped != "":
 		return skipped, "skipped: " + c.in.Skipped
@@ -111,9 +115,6 @@ func (r *Result) limitsOf(cases ...testCase) []verdict.Limit {
 	limits := slices.Concat(r.Limits, limitsOfSearches(cases))
 	for _, c := range cases {
 		// All test cases have the same flags, so the first limit stands for the others.
-		if c.in.Replay != nil {
-			return append(limits, verdict.OnlyReplayed{})
-		}
 		if c.search != nil && c.search.IsBounded {
 			return append(limits, verdict.PreemptionBound{Preemptions: c.in.Preemptions})
 		}
@@ -129,7 +130,7 @@ func (r *Result) qualifications(c testCase) string {
 		w.paragraph(verdict.Line(limit))
 	}
 	_, ignored := ignoredIn(c.in)
-	for _, text := range append(ignored, r.Notes...) {
+	for _, text := range slices.Concat(ignored, r.describeReplay(), r.Notes) {
 		w.paragraph(text)
 	}
 	return w.String()
@@ -144,7 +145,7 @@ func (r *Result) JUnit() []byte {
 		test := junit.Case{Class: "conclave.race." + c.class, Name: oneLine(c.name), Time: junit.Seconds(c.elapsed)}
 		w := &writer{width: junitWidth}
 		w.findings(r, c.findings)
-		for _, note := range c.in.Notes {
+		for _, note := range slices.Concat(c.in.Notes, r.askForJudgement(c.findings)) {
 			w.paragraph(note)
 		}
 		switch verdict, reason := r.verdictOn(c); verdict {

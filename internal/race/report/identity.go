@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"conclave/util/text/lazy"
+	"conclave/util/text/phrase"
 )
 
 // identity tells a finding from all others, and is the same in every search.
@@ -15,11 +16,13 @@ type identity struct {
 	// Details narrows down the cause, as outcome.Comparer.Details does.
 	Details []string
 	Rows    []string // narrows it down further, as outcome.Comparer.RowNames does
+	// Words narrows down the answer of a second call, as outcome.Answer.ConstantWords does. It is nil for other findings.
+	Words []string
 
 	in    *Report
 	cause string
-	// rowlessID is the ID without Rows. Users have accepted it, since earlier versions printed it.
-	rowlessID string
+	// broadID is the ID without Rows and Words. Users have accepted it, since earlier versions printed it.
+	broadID string
 }
 
 var port = lazy.Regexp(`:\d{2,5}\b`)
@@ -47,34 +50,43 @@ func (f *Finding) Identify(in *Report, cause []string) {
 	}
 	f.in = in
 	prefix := string(f.Kind) + "-"
-	f.ID, f.cause = prefix+hash(spaced, slices.Concat(spacedCause, f.Details, f.Rows)), normalize(cause)
-	f.rowlessID = prefix + hash(spaced, slices.Concat(spacedCause, f.Details))
+	f.cause = normalize(cause)
+	f.broadID = prefix + hash(spaced, slices.Concat(spacedCause, f.Details))
+	parts := slices.Concat(spacedCause, f.Details, f.Rows)
+	if f.Words != nil {
+		parts = append(parts, strings.Join(f.Words, " "))
+	}
+	f.ID = prefix + hash(spaced, parts)
 }
 
 // DiffersOnlyInRows reports whether two findings have the same commands and columns.
-func (f *Finding) DiffersOnlyInRows(other *Finding) bool { return f.rowlessID == other.rowlessID }
+func (f *Finding) DiffersOnlyInRows(other *Finding) bool {
+	return f.broadID == other.broadID && slices.Equal(f.Words, other.Words)
+}
 
 // AnswerOf returns the element of a cause that stands for the answer of a command.
 func AnswerOf(command string) string { return "answer of " + command }
 
-// MatchAcceptedIDs lets an ID without rows accept a finding, unless it stands for several. It adds
-// a note for each accepted ID that no finding has.
+// MatchAcceptedIDs lets the broad ID of a finding accept it, unless that ID stands for several sets of wrong rows.
+// It adds a note for each accepted ID that no finding has.
 func (r *Result) MatchAcceptedIDs() {
 	all := r.findings()
 	for _, id := range r.Accept {
 		var related []string
+		isOfAnswers := false
 		for _, f := range all {
-			if f.rowlessID == id {
+			if f.broadID == id {
 				related = append(related, f.ID)
+				isOfAnswers = f.Words != nil
 			}
 		}
 		note := "The accepted ID " + id
 		switch {
 		case slices.ContainsFunc(all, func(f *Finding) bool { return f.ID == id }):
 			continue
-		case len(related) == 1:
-			r.Accept = append(r.Accept, related[0])
-			note += " still matches. Replace it with " + related[0] + ", which covers only what differs now."
+		case len(related) == 1, isOfAnswers:
+			r.Accept = append(r.Accept, related...)
+			note += " still matches. Replace it with " + phrase.And(related) + ", to cover only what differs now."
 		case related != nil:
 			note += " does not say which rows differ, and several do. If they are harmless, accept " +
 				strings.Join(related, ", ") + "."

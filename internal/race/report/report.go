@@ -115,6 +115,13 @@ type Finding struct {
 	Cursor      outcome.Cursor // for a difference in the order of keys
 }
 
+// isHarmless reports whether the finding is a warning whose rows are known to be right. The answer of a retry is not
+// one, since it can deny a change that has been committed.
+func (f *Finding) isHarmless() bool {
+	isLateRead := f.Kind == Answer && f.Schedule.Fault == ""
+	return f.Kind == Conflict || f.Kind == Error || isLateRead
+}
+
 // Serial is what a command has done in a serial run.
 type Serial struct {
 	Command int
@@ -156,15 +163,18 @@ type Report struct {
 	Preemptions int      // the bound
 	NeedsWrite  bool     // there is no verdict if no command writes
 
-	Races, Faults, Replay *Search // nil if it was not asked for
-	Replayed              []Event // the run of --replay
-	Runs                  int
-	Elapsed               time.Duration
-	Serial                []Serial   // of all serial orders
-	Findings              []*Finding // in the order of their discovery
-	Ignored               map[outcome.Reason][]string
-	Notes                 []string
-	Untested              []string // the titles of the commands that have always failed
+	Replay            *search.Schedule // of --replay, or nil
+	Replayed          []Event          // its run
+	NumReplayFindings int              // the first of Findings, which that run has
+
+	Races, Faults *Search // nil if it was not asked for, or if a finding of the replay has made it needless
+	Runs          int
+	Elapsed       time.Duration
+	Serial        []Serial   // of all serial orders
+	Findings      []*Finding // in the order of their discovery
+	Ignored       map[outcome.Reason][]string
+	Notes         []string
+	Untested      []string // the titles of the commands that have always failed
 
 	// These are for a part of a suite.
 	Failure string // why there is no verdict, or ""
@@ -174,15 +184,19 @@ type Report struct {
 // Clear forgets what has been found, for a new start.
 func (r *Report) Clear() {
 	r.Replayed, r.Serial, r.Findings, r.Notes = nil, nil, nil, nil
-	for _, s := range []*Search{r.Races, r.Faults, r.Replay} {
+	r.NumReplayFindings = 0
+	for _, s := range []*Search{r.Races, r.Faults} {
 		if s != nil {
 			*s = Search{}
 		}
 	}
 }
 
+// EndsWithReplay reports whether the schedule of --replay has a finding that does not pass, so that no search follows.
+func (r *Report) EndsWithReplay() bool { return r.Replay != nil && r.Races == nil && r.Faults == nil }
+
 func (r *Report) isComplete() bool {
-	haveSearchesEnded := r.Races.isComplete() && r.Faults.isComplete() && r.Replay.isComplete()
+	haveSearchesEnded := r.Races.isComplete() && r.Faults.isComplete()
 	return r.Failure == "" && r.Untested == nil && haveSearchesEnded
 }
 

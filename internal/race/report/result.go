@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -42,7 +43,12 @@ func (p *Policy) accepts(f *Finding) bool { return slices.Contains(p.Accept, f.I
 
 // MayPass reports whether a finding is a warning, or may be accepted.
 func (p *Policy) MayPass(f *Finding) bool {
-	return !p.fails(f) || slices.Contains(p.Accept, f.rowlessID)
+	return !p.fails(f) || slices.Contains(p.Accept, f.broadID)
+}
+
+// Passes reports whether a finding, if it is the only one, leaves the exit code 0.
+func (p *Policy) Passes(f *Finding) bool {
+	return !(p.fails(f) || p.needsJudgement(f)) || slices.Contains(p.Accept, f.broadID)
 }
 
 // isWarning reports whether a finding does not fail, even if it is not accepted.
@@ -51,6 +57,11 @@ func (p *Policy) isWarning(f *Finding) bool {
 }
 
 func (p *Policy) fails(f *Finding) bool { return !p.accepts(f) && !p.isWarning(f) }
+
+// needsJudgement reports whether a finding is a warning that leaves the search without a verdict until it is accepted.
+func (p *Policy) needsJudgement(f *Finding) bool {
+	return p.isWarning(f) && !f.isHarmless() && !p.accepts(f)
+}
 
 // onIncomplete returns the verdict on an incomplete search without a failing finding.
 func (p *Policy) onIncomplete() verdict.Verdict {
@@ -74,8 +85,8 @@ type Result struct {
 	Failure       string          // why there is no verdict at all, or ""
 }
 
-// findings returns those of all reports: first the failing ones, then warnings, then accepted ones.
-// Within each of those groups, damaged rows come before wrong answers.
+// findings returns those of all reports: first the failing ones, then the warnings that may hide damage, then the
+// harmless ones, then accepted ones. Within each of those groups, damaged rows come before wrong answers.
 func (r *Result) findings() (all []*Finding) {
 	for _, report := range r.Reports {
 		all = append(all, report.Findings...)
@@ -83,6 +94,8 @@ func (r *Result) findings() (all []*Finding) {
 	rank := func(f *Finding) int {
 		switch {
 		case r.accepts(f):
+			return 5
+		case f.isHarmless():
 			return 4
 		case f.Kind.IsWarning() && f.damagesRows():
 			return 2
@@ -112,14 +125,64 @@ func (r *Result) Verdict() verdict.Verdict {
 		return verdict.Fail
 	case r.Failures() != "":
 		return verdict.None
-	case !r.isComplete():
-		return r.onIncomplete()
 	}
-	return verdict.Pass
+	result := verdict.Pass
+	if slices.ContainsFunc(r.findings(), r.needsJudgement) {
+		result = verdict.None
+	}
+	if !r.isComplete() {
+		result = max(result, r.onIncomplete())
+	}
+	return result
 }
 
+// lacksVerdictForIncompleteSearch reports whether --allow-incomplete would make the result a pass.
 func (r *Result) lacksVerdictForIncompleteSearch() bool {
-	return r.Verdict() == verdict.None && r.Failures() == "" && !r.IsInterrupted
+	hasOtherReason := r.Failures() != "" || r.IsInterrupted || slices.ContainsFunc(r.findings(), r.needsJudgement)
+	return r.Verdict() == verdict.None && !hasOtherReason
+}
+
+// askForJudgement returns a note that asks the user to judge those of the findings that need it, or nil.
+func (r *Result) askForJudgement(findings []*Finding) []string {
+	var flags []string
+	for _, f := range findings {
+		if r.needsJudgement(f) {
+			flags = appendNew(flags, "--accept "+f.ID)
+		}
+	}
+	if flags == nil || slices.ContainsFunc(findings, r.fails) {
+		return nil
+	}
+	request := "There is no verdict: a warning may hide damage, but a correct program can get it too. Judge it: " +
+		"fix the program or, if it is correct, pass "
+	if len(flags) > 1 {
+		request = "There is no verdict: " + phrase.Count(len(flags), "warning") + " may hide damage, but a correct " +
+			"program can get them too. Judge each: fix the program or, if it is correct, pass "
+	}
+	return []string{request + strings.Join(flags, " ") + "."}
+}
+
+// describeReplay returns a note that says what --replay has found, and what the search after it has, or nil.
+func (r *Result) describeReplay() []string {
+	if len(r.Reports) == 0 || r.Reports[0].Replay == nil || r.Failure != "" || r.IsInterrupted {
+		return nil
+	}
+	report := r.Reports[0]
+	ofReplay := r.countText(report.Findings[:report.NumReplayFindings])
+	ofSearch := r.countText(report.Findings[report.NumReplayFindings:])
+	note := fmt.Sprintf("The replay of %v found %s", report.Replay, cmp.Or(ofReplay, "nothing"))
+	if report.EndsWithReplay() {
+		return []string{note + ", so no search followed it."}
+	}
+	subject := "races"
+	if report.Faults != nil {
+		subject = "faults"
+	}
+	nothing := "nothing either"
+	if ofReplay != "" {
+		nothing = "nothing else"
+	}
+	return []string{note + ". The search for " + subject + " that followed it found " + cmp.Or(ofSearch, nothing) + "."}
 }
 
 func (r *Result) isComplete() bool {
@@ -138,13 +201,13 @@ func (r *Result) Failures() string {
 	return strings.TrimSpace(strings.Join(append(texts, r.Failure), "\n"))
 }
 
-// notes returns those of all reports, each once.
+// notes returns those of all reports, each once, and those on the whole result.
 func (r *Result) notes() []string {
 	all := []string{}
 	for _, report := range r.Reports {
 		all = appendNew(all, report.Notes...)
 	}
-	return appendNew(all, r.Notes...)
+	return appendNew(all, slices.Concat(r.describeReplay(), r.Notes, r.askForJudgement(r.findings()))...)
 }
 
 func (r *Result) runs() (n int) {

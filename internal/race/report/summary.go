@@ -24,7 +24,7 @@ func (w *writer) summary(r *Result) {
 		w.paragraph(verdict.Line(limit))
 	}
 	_, ignored := ignoredIn(r.Reports...)
-	if len(r.Reports) > 0 && r.Reports[0].Replay == nil {
+	if len(r.Reports) > 0 && !r.Reports[0].EndsWithReplay() {
 		w.coverage(r, ignored != nil)
 	}
 	if ignored != nil {
@@ -87,7 +87,7 @@ func (w *writer) totals(r *Result, all []*Finding) {
 	tone, count, list := cells.Doubt, "No findings", ""
 	if len(failing) > 0 {
 		tone, count, list = cells.Bad, phrase.Count(len(failing), "finding"), ": "+r.countText(failing)
-	} else if r.isComplete() {
+	} else if r.isComplete() && !slices.ContainsFunc(all, r.needsJudgement) {
 		tone = cells.Good
 	}
 	w.labelled(tone, count+" ", "in "+phrase.Count(r.runs(), "run")+list+".")

@@ -14,6 +14,7 @@ import (
 	"conclave/util/draw/timeline"
 	"conclave/util/text/kvtext"
 	"conclave/util/text/phrase"
+	"conclave/util/text/shellword"
 )
 
 // writer builds the text of a report. No meaning depends on its colours.
@@ -109,11 +110,16 @@ func (w *writer) findings(r *Result, all []*Finding) {
 	}
 }
 
-// wayOut names the flags that excuse the findings of a cause, and no others.
+// wayOut names the flags that excuse the findings of a cause, and no others. If a retry has repeated a write to only
+// one column or table, it also names the --ignore that does.
 func (w *writer) wayOut(findings []*Finding) {
 	words := []string{"If it is harmless, pass"}
 	for _, f := range findings {
 		words = append(words, "--accept "+f.ID)
+	}
+	name := findings[0].repeatedTarget()
+	if name != "" && !slices.ContainsFunc(findings, func(f *Finding) bool { return f.repeatedTarget() != name }) {
+		words = append(words, "or --ignore "+oneLine(shellword.Quote(name)))
 	}
 	w.line(strings.Join(phrase.Fill(words, " ", w.width-2), "\n  "))
 }

@@ -580,8 +580,39 @@ set_code() {
     sql "UPDATE accounts SET version = $(($(wc -l <"$SCRATCH/codes") % ($1 + 1))) WHERE id = 1"
 }
 
+random_key() { od -An -N8 -tx8 /dev/urandom | tr -d ' '; }
+
 # pay_with_new_key makes its idempotency key anew in each attempt.
 pay_with_new_key() {
-    key=$(od -An -N8 -tx8 /dev/urandom | tr -d ' ')
+    key=$(random_key)
     sql "INSERT INTO mutex VALUES ('$key'); UPDATE accounts SET balance = balance - 30 WHERE id = 1"
+}
+
+# sign_up inserts a name with a new salt in each attempt. If the name exists, it prints $1, or $2 after a retry.
+insert_name() { sql "INSERT INTO mutex VALUES ('ann'); UPDATE jobs SET worker = '$(random_key)' WHERE id = 1" 2>&1; }
+sign_up() {
+    error=$(insert_name) && echo welcome && return
+    case $error in
+    *duplicate*) echo "$1" ;;
+    *) if insert_name >/dev/null; then echo welcome; else echo "$2"; fi ;;
+    esac
+}
+
+# claim_job takes a job if that is free. Its token is new in each attempt.
+claim_job() {
+    id=$(sql "UPDATE jobs SET worker = '$(random_key)' WHERE id = 1 AND worker IS NULL RETURNING id") || return
+    if [ -n "$id" ]; then echo yours; else echo taken; fi
+}
+
+# insert_unless_found prints nothing for a name that exists. If its retry fails too, it says that it does not know.
+insert_unless_found() {
+    [ -z "$(sql 'SELECT name FROM mutex')" ] || return 0
+    if retrying sql "INSERT INTO mutex VALUES ('ann')" 2>/dev/null; then echo welcome; else echo unknown; fi
+}
+
+# pay_with_key charges once for its key. In each attempt, it also runs the statement $1.
+pay_with_key() {
+    printf '%s\n' "BEGIN; $1;" \
+        "WITH k AS (INSERT INTO mutex VALUES ('key') ON CONFLICT DO NOTHING RETURNING 1) SELECT count(*) AS is_new FROM k \\gset" \
+        '\if :is_new' 'UPDATE accounts SET balance = balance - 30 WHERE id = 1;' '\endif' 'COMMIT;' | script
 }
