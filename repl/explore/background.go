@@ -28,9 +28,8 @@ func (p *Program) appendAfter(
 	kept []lang.Statement, st lang.Statement, then lang.Stmt,
 ) []lang.Statement {
 	row := lang.RowOf(then)
-	_, killsClient := then.(lang.KillClient)
-	fault := row.Group == lang.GroupFault && !row.Does.Has(trait.OrdersEvents)
-	if !row.Does.Has(trait.Transactional) && !killsClient && !fault {
+	isFault := row.Does.Has(trait.Faults) && !row.Does.Has(trait.OrdersEvents)
+	if !row.Does.Has(trait.Transactional) && !isFault {
 		p.ignored = append(p.ignored, st)
 		return kept
 	}

@@ -110,6 +110,7 @@ func (s *search) record(w *scriptWriter, path pathWriter, runsOn bool) (c counte
 	case run.unexpected != nil:
 		c.account = rec.explainExpectation(run)
 	}
+	c.account = strings.TrimSpace(rec.explainFailedWrites() + "\n" + c.account)
 	if isCheck && !runsOn {
 		c.account = strings.TrimSpace(c.account + "\nThis violation ends by itself if the run goes on without a fault.")
 	}

@@ -50,16 +50,15 @@ func (p *Program) setupLimits() []verdict.Limit {
 	var txns []verdict.SetupTransaction
 	var begin *lang.Statement
 	for i, st := range p.setup {
-		switch st.Node.(type) {
-		case lang.Begin:
-			begin = &p.setup[i]
-		case lang.Commit, lang.Rollback, lang.Prepare:
-			if begin != nil {
-				txns = append(txns, verdict.SetupTransaction{
-					End: lang.Keyword(st.Node), FirstLine: begin.Pos.Line, LastLine: st.Pos.Line,
-				})
-			}
+		boundary := lang.BoundaryOf(st.Node)
+		if boundary.Ends && begin != nil {
+			txns = append(txns, verdict.SetupTransaction{
+				End: lang.Keyword(st.Node), FirstLine: begin.Pos.Line, LastLine: st.Pos.Line,
+			})
 			begin = nil
+		}
+		if boundary.Begins {
+			begin = &p.setup[i]
 		}
 	}
 	if len(txns) == 0 {

@@ -28,14 +28,11 @@ func expandPlays(stmts []lang.Statement) (expanded []lang.Statement, played map[
 	isOpen, computes := map[string]bool{}, map[string]bool{} // by session
 	current := mainSession
 	add := func(st lang.Statement) {
-		switch node := st.Node.(type) {
-		case lang.Use:
-			current = node.Session
-		case lang.Begin:
-			isOpen[cmp.Or(st.Session, current)] = true
-		case lang.Commit, lang.Rollback, lang.Prepare:
-			isOpen[cmp.Or(st.Session, current)] = false
+		if use, is := st.Node.(lang.Use); is {
+			current = use.Session
 		}
+		name := cmp.Or(st.Session, current)
+		isOpen[name] = lang.BoundaryOf(st.Node).IsOpenAfter(isOpen[name])
 		expanded = append(expanded, st)
 	}
 	for _, st := range stmts {
@@ -90,7 +87,9 @@ func (run *runner) nextStatement(i int) (st lang.Statement, index int, problem s
 	next := &t.stmts[index]
 	switch {
 	case run.threads[i].mustRollBack:
-		return lang.Statement{Pos: next.Pos, Session: t.session, Node: lang.Rollback{}}, t.endOfTxn(index), ""
+		index = t.endOfTxn(index)
+		rollback := lang.Rollback{Chain: t.stmts[index].boundary.Chains()}
+		return lang.Statement{Pos: next.Pos, Session: t.session, Node: rollback}, index, ""
 	case next.played.Kind == play.Write:
 		put, problem := run.sessions.Tooling().ComputeWrite(next.played)
 		return lang.Statement{Pos: next.Pos, Session: t.session, Node: put}, index, problem
@@ -101,8 +100,7 @@ func (run *runner) nextStatement(i int) (st lang.Statement, index int, problem s
 // endOfTxn returns the index of the next statement that ends a transaction, or else of the last statement.
 func (t *thread) endOfTxn(from int) int {
 	for i := from; i < len(t.stmts); i++ {
-		switch t.stmts[i].Node.(type) {
-		case lang.Commit, lang.Rollback, lang.Prepare:
+		if t.stmts[i].boundary.Ends {
 			return i
 		}
 	}

@@ -29,6 +29,8 @@ type recorder struct {
 	err       error
 	// format is that of the next lines.
 	format saveformat.Number
+	// failedWrites is in the order of the errors.
+	failedWrites []failedWrite
 }
 
 // wait is a statement that began to wait during a line of the script.
@@ -56,6 +58,7 @@ func (rec *recorder) add(lines ...string) {
 				continue
 			}
 			rec.last[r.Session] = &r
+			rec.trackFailedWrites(&r)
 			if rec.onResult != nil {
 				rec.onResult(&r)
 			}

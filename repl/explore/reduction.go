@@ -1,10 +1,13 @@
 package explore
 
 import (
+	"slices"
+
 	"conclave/engine"
 	"conclave/engine/operation"
 	"conclave/engine/safety"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/repl/session"
 )
 
@@ -83,48 +86,53 @@ func (run *runner) pendingInput() *engine.PendingInput {
 
 // footprint is the part of a statement's effect that is the same in every state.
 type footprint struct {
-	op               engine.Op
-	accessesKeys     bool // it reads or writes keys
-	access           engine.KeyAccess
+	op               engine.Op          // zero unless the statement is a single operation
+	accesses         []engine.KeyAccess // a zero span stands for all keys
+	boundary         lang.Boundary
 	mayBeIndependent bool // it can be independent inside an open transaction
 }
 
 // computeFootprint sets the footprint. locksReads means that the statement may run under two-phase locking.
 func (st *step) computeFootprint(locksReads bool) {
 	st.KeepText() // caches the statement's canonical text, which every execution needs
-	st.op, st.accessesKeys = session.OpOf(st.Node)
-	st.access.From, st.access.To = st.op.Key, st.op.Key+"\x00"
-	// A lock conflicts as a write does, and can be on a wait-for cycle.
-	st.access.Writes = locksReads || !operation.Of(st.op.Kind).OnlyReads()
-	if st.op.Kind == engine.OpScan {
-		st.access.To = st.op.To
+	st.boundary = lang.BoundaryOf(st.Node)
+	ops, mayAccessAny := session.AccessOf(st.Node)
+	for _, op := range ops {
+		// A lock conflicts as a write does, and can be on a wait-for cycle.
+		writes := locksReads || op.Locks() || !operation.Of(op.Kind).OnlyReads()
+		access := engine.KeyAccess{From: op.Key, To: op.Key + "\x00", Writes: writes}
+		if op.Kind == engine.OpScan {
+			access.To = op.To
+		}
+		st.accesses = append(st.accesses, access)
 	}
-	_, commits := st.Node.(lang.Commit)
-	if commits {
+	if mayAccessAny {
+		st.accesses = append(st.accesses, engine.KeyAccess{Writes: true})
+	}
+	st.op, _ = session.OpOf(st.Node)
+	if _, commits := st.Node.(lang.Commit); commits {
 		st.op = engine.Op{Kind: engine.OpCommit}
 	}
-	st.mayBeIndependent = (st.accessesKeys || commits) && len(st.before) == 0 &&
-		lang.CheckLimits(st.Node) == ""
+	st.mayBeIndependent = st.op.Kind != 0 && len(st.before) == 0 && lang.CheckLimits(st.Node) == ""
+}
+
+// writes reports whether the statement may write or lock a key.
+func (f *footprint) writes() bool {
+	return slices.ContainsFunc(f.accesses, func(a engine.KeyAccess) bool { return a.Writes })
 }
 
 // addClaims adds to p what the statement will do: the keys that it accesses (Claims), whether it
 // allocates a timestamp (Draws), and whether it may cancel a waiting statement (Fickle). txn is the
 // transaction that is open before the statement, or 0; the result is the one that is open after it.
 func (st *step) addClaims(p *engine.PendingInput, client int, txn uint64) uint64 {
-	switch st.Node.(type) {
-	case lang.Begin:
-		p.Draws = true
-		return txn
-	case lang.Rollback:
-		p.Fickle = true
-		return 0
-	case lang.Commit:
-		return 0
-	}
-	if st.accessesKeys {
-		c := st.access
+	for _, c := range st.accesses {
 		c.Txn, c.Client = txn, client
 		p.Draws, p.Claims = p.Draws || txn == 0, append(p.Claims, c)
+	}
+	p.Draws = p.Draws || st.boundary.Begins
+	p.Fickle = p.Fickle || rollsBack(st)
+	if st.boundary.Ends {
+		return 0
 	}
 	return txn
 }
@@ -147,8 +155,8 @@ func (p *Program) isReducible() bool {
 		if set, is := st.Node.(lang.Set); is && set.Name == "lock-timeout" {
 			return false // a wait can time out at any moment
 		}
-		if _, is := st.Node.(lang.Vote); is {
-			return false // the first request to reach the node is refused, whatever its keys
+		if lang.RowOf(st.Node).Does.Has(trait.ForcesOutcome | trait.DisturbsMessages) {
+			return false // VOTE, DROP and DUP hit the first request to come along, whatever its keys
 		}
 		if createsTable(st.Node) {
 			return false // the write of a column also reads and writes others, to check its row
@@ -158,6 +166,10 @@ func (p *Program) isReducible() bool {
 		for i := range t.stmts {
 			switch t.stmts[i].Node.(type) {
 			case lang.Begin, lang.Commit, lang.Rollback:
+				// The event that ends a transaction would allocate the timestamp of the chained one.
+				if t.stmts[i].boundary.Chains() {
+					return false
+				}
 				continue
 			}
 			if op, is := session.OpOf(t.stmts[i].Node); !is || op.Lock != 0 || op.IfLocked != 0 {
@@ -165,8 +177,7 @@ func (p *Program) isReducible() bool {
 			}
 		}
 	}
-	return !p.contains(preventsDeadlocks) && !p.hasOwnFaults() && !p.kills &&
-		!p.hasBackgroundWork()
+	return !p.contains(preventsDeadlocks) && !p.hasOwnFaults() && !p.hasBackgroundWork()
 }
 
 func createsTable(st lang.Stmt) bool {

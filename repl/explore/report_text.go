@@ -9,6 +9,7 @@ import (
 	"conclave/explain/verdict"
 	"conclave/repl"
 	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/util/text/phrase"
 )
 
@@ -81,7 +82,7 @@ func (p *Program) isDelivery(line string) bool {
 // writeSearch says what was searched, and how large the search was.
 func (r *Report) writeSearch(line func(string, ...any)) {
 	faults := r.limits.String()
-	if r.program.contains(killsNode) {
+	if r.program.hasTrait(trait.CrashesNode) {
 		faults += " besides the script's KILL"
 	}
 	subject := lang.Escape(cmp.Or(r.program.Name, "Your run")) + ": " + r.program.sessions()
@@ -96,6 +97,9 @@ func (r *Report) writeSearch(line func(string, ...any)) {
 	}
 	for _, problem := range r.problems {
 		line("In at least one run, %s.", lang.Escape(problem))
+	}
+	if n := r.program.numUndone; n > 0 {
+		line("Left out: %s that BACK undoes.", phrase.Count(n, "statement"))
 	}
 	if len(r.program.ignored) > 0 {
 		line("Ignored, because the model checker orders the events: %s.", r.program.ignoredKeywords())

@@ -7,6 +7,7 @@ import (
 
 	"conclave/engine"
 	"conclave/explain/verdict"
+	"conclave/repl/lang/trait"
 )
 
 // Options sets the fault budget and the resource limits of a search.
@@ -195,8 +196,10 @@ func (p *Program) search(o Options) (*search, error) {
 	}
 	s.setLimits = run.setLimits
 	s.isReplicated = run.cluster.Replicas() > 1
-	s.nodes, s.exact = p.involvedNodes(run.cluster), o.NoReduction
-	if !o.NoReduction {
+	s.nodes, s.exact = p.involvedNodes(run.cluster, o.Crashes), o.NoReduction
+	s.hasOwnCrashes = p.explores(withTrait(trait.CrashesNode)) || len(run.cluster.ArmedCrashPoints()) > 0
+	s.reduce = s.reduce && !s.hasOwnCrashes
+	if s.reduce && !o.NoReduction {
 		s.reductions = p.reductions(o.Crashes >= len(run.cluster.NodeNames()))
 	}
 	return s, nil

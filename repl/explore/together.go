@@ -37,17 +37,7 @@ func (t *thread) assignRoles() {
 	for i := range t.stmts {
 		st := &t.stmts[i]
 		switch st.Node.(type) {
-		case lang.Begin:
-			isOpen = true
-		case lang.Rollback:
-			isOpen = false
-		case lang.Commit:
-			st.role = listed
-			isOpen = false
-		case lang.Prepare:
-			st.role = listedIfVaries
-			isOpen = false
-		case lang.Incr:
+		case lang.Commit, lang.Incr:
 			st.role = listed
 		case lang.Put, lang.Delete, lang.MSet, lang.Lock:
 			if !isOpen {
@@ -61,6 +51,7 @@ func (t *thread) assignRoles() {
 				st.role = listedIfVaries
 			}
 		}
+		isOpen = lang.BoundaryOf(st.Node).IsOpenAfter(isOpen)
 	}
 }
 
@@ -98,7 +89,7 @@ func (c *combination) key() string {
 func (run *runner) combination() *combination {
 	c := &combination{final: finalValuesOf(run.cluster)}
 	// After a crash by the search, another terminal state has the node's keys.
-	if c.final.unavailable != nil && (run.program.contains(killsNode) || run.program.hasOwnFaults()) {
+	if c.final.unavailable != nil && (run.program.hasTrait(trait.CrashesNode) || run.program.hasOwnFaults()) {
 		c.hiddenKeys = slices.DeleteFunc(writtenKeys(run.cluster.History()), func(key string) bool {
 			return isBookkeeping(key) || c.final.valueOf(key) != errcode.Unavailable
 		})

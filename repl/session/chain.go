@@ -389,23 +389,3 @@ func (ch *chain) Take(e *engine.Completion) bool {
 	}
 	return ch.Done()
 }
-
-// Progress returns, for the model checker, a fingerprint of the session state that the cluster does
-// not show: how far a multi-operation statement has got, and the SQL state of its transaction.
-func (s *Sessions) Progress(name string) string {
-	c := s.clients.find(name)
-	if c == nil {
-		return ""
-	}
-	kept := c.conn.Fingerprint()
-	if w := c.waiting(); w != nil {
-		if ch, ok := w.ticket.(*chain); ok {
-			return kept + fmt.Sprintln(ch.loop.Stage, ch.Done(), ch.attempts, ch.noRetry, ch.steps,
-				ch.digest, s.catalog.State(ch.sqlTxn))
-		}
-	}
-	if c.Txn == nil {
-		return kept
-	}
-	return kept + s.catalog.State(&c.conn.Txn)
-}

@@ -179,16 +179,22 @@ func (c *Conn) notify(severity, state, message string) {
 	}
 }
 
-// Fingerprint encodes, for the model checker, the state that earlier reads have left in c and that
-// later statements can show.
+// Fingerprint encodes, for the model checker, the state of c that later statements can show.
+//
+// The checker has Txn and Aborted in other forms. In a script with SQL its state also has each result, from
+// which the prepared statements, the savepoints and the rest of the block follow. The remaining fields are
+// constant, belong to a socket, or last for only one statement.
 func (c *Conn) Fingerprint() string {
+	text := c.Advisory.Fingerprint()
+	if c.block.hasFailed {
+		text += "failed"
+	}
 	if c.lastValues == nil && len(c.portals) == 0 && c.settings.version == 0 &&
 		c.settings.customNames == nil {
-		return c.Advisory.Fingerprint()
+		return text
 	}
 	var b strings.Builder
-	fmt.Fprint(&b, c.Advisory.Fingerprint(), c.lastValues, c.settings.session, c.settings.local,
-		c.settings.customNames)
+	fmt.Fprint(&b, text, c.lastValues, c.settings.session, c.settings.local, c.settings.customNames)
 	for _, name := range c.cursorNames() {
 		fmt.Fprint(&b, name, c.portals[name].current, c.portals[name].result.Rows)
 	}
