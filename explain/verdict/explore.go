@@ -12,12 +12,29 @@ import (
 // ErrNothingToExplore means that a script has no statement after its set-up.
 var ErrNothingToExplore = errors.New("there are no statements to interleave")
 
-// Place names a line of a script. An empty file stands for the user's own run.
+// NoTxnAfterSetup is the error of a typed run whose set-up has been extended beyond its last transaction.
+type NoTxnAfterSetup struct {
+	Last string // the last statement of the set-up
+}
+
+func (e NoTxnAfterSetup) Error() string {
+	return fmt.Sprintf("everything up to %v is set-up, and no transaction follows", Statement{Text: e.Last})
+}
+
+// Place names a line of a script. An empty file stands for the user's own run, which has no lines.
 func Place(file string, line int) string {
 	if file == "" {
-		return fmt.Sprintf("line %d of your run", line)
+		return "your run"
 	}
 	return fmt.Sprintf("%s:%d", file, line)
+}
+
+// PlaceOf is Place for a statement with the given text, which it quotes if there is no line.
+func PlaceOf(file string, line int, text string) string {
+	if file == "" {
+		return fmt.Sprintf("%v, in %s", Statement{Text: text}, Place(file, line))
+	}
+	return Place(file, line)
 }
 
 // SetupTransaction means that an explicit transaction was part of the set-up, which is not explored.
@@ -26,6 +43,8 @@ type SetupTransaction struct {
 	End                 string // the keyword that ends the transaction
 	FirstLine, LastLine int
 	NumMore             int // further such transactions
+	// Text, if not empty, has the statements of the transaction, and names it in place of its lines.
+	Text string
 }
 
 // Message implements Limit.
@@ -33,6 +52,9 @@ func (l SetupTransaction) Message() string {
 	subject := fmt.Sprintf("main's BEGIN to %s in line %d", l.End, l.FirstLine)
 	if l.LastLine != l.FirstLine {
 		subject = fmt.Sprintf("main's BEGIN to %s in lines %d to %d", l.End, l.FirstLine, l.LastLine)
+	}
+	if l.Text != "" {
+		subject = "main's " + l.Text
 	}
 	if l.NumMore > 0 {
 		subject += " and " + phrase.Count(l.NumMore, "more transaction")

@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"slices"
 	"strings"
 
 	"conclave/engine/errcode"
@@ -27,13 +26,13 @@ import (
 type counterexample struct {
 	violation string // one sentence, without its period
 	account   string // see counterexample_account.go; may be ""
-	lines     []string
+	lines     scriptLines
 	length    int // the number of transitions to the violation
 }
 
 // script returns the counterexample as a file, whose first line is a comment on the violation.
 func (c counterexample) script(violation string) string {
-	return "# Found by conclave explore: " + lang.Escape(violation) + "\n" + strings.Join(c.lines, "\n") + "\n"
+	return "# Found by conclave explore: " + lang.Escape(violation) + "\n" + c.lines.String() + "\n"
 }
 
 // lastingCounterexample returns the violation that s has found, as a script that runs on. It reports false if that
@@ -82,7 +81,7 @@ func (s *search) record(w *scriptWriter, path pathWriter, runsOn bool) (c counte
 	rec.add(w.lines...)
 	rec.onResult = nil
 	if failure != nil || ending == nil {
-		c.lines = slices.Concat(rec.lines, ending)
+		c.lines = rec.lines.with(ending...)
 		return c, false
 	}
 	hasSameResults := results.match(run, false)
@@ -105,7 +104,7 @@ func (s *search) record(w *scriptWriter, path pathWriter, runsOn bool) (c counte
 		c.violation = strings.TrimSuffix(last.Error.Message, ".")
 		c.account, why = rec.explainInvariant(run)
 	case isCheck, !s.isViolationShownBy(last.Error), !hasSameResults:
-		c.lines = slices.Concat(rec.lines, ending)
+		c.lines = rec.lines.with(ending...)
 		return c, false
 	case run.unexpected != nil:
 		c.account = rec.explainExpectation(run)
@@ -115,9 +114,9 @@ func (s *search) record(w *scriptWriter, path pathWriter, runsOn bool) (c counte
 		c.account = strings.TrimSpace(c.account + "\nThis violation ends by itself if the run goes on without a fault.")
 	}
 	if why != "" {
-		rec.lines = append(rec.lines, why)
+		rec.lines = rec.lines.with(why)
 	}
-	c.lines = slices.Concat(rec.lines, ending)
+	c.lines = rec.lines.with(ending...)
 	return c, rec.err == nil
 }
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
 	"conclave/repl/result"
@@ -116,7 +115,7 @@ func (run *runner) isChecking() bool { return run.expect && run.unexpected == ni
 
 // failExpectation records a failure. Like every violation, its message has no final period.
 func (run *runner) failExpectation(st *lang.Statement, expect lang.Expect, mismatch string) {
-	message := verdict.Place(run.program.Name, st.Pos.Line) + ": " + mismatch
+	message := run.program.placeOf(*st) + ": " + mismatch
 	run.unexpected = &failedExpectation{expect, *st, strings.TrimSuffix(message, ".")}
 }
 
@@ -141,8 +140,8 @@ func (e *expectations) summary(check bool) string {
 	case !check && total == 0:
 		return ""
 	case !check:
-		return fmt.Sprintf("Ignored: %s (=>). To require them in every order, use --expect, or "+
-			"EXPLORE file EXPECT.", count(total))
+		return fmt.Sprintf("Ignored: %s (=>). To require them in every order, use %s.", count(total),
+			inShellOr("--expect, or EXPLORE file EXPECT", "EXPLORE file EXPECT"))
 	case e.unchecked > 0:
 		return fmt.Sprintf("Required in every order: %s (=>). Not checked: %d more, of WAITING or "+
 			"of statements that are not explored, such as inspection statements.",

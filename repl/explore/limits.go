@@ -48,17 +48,22 @@ func (run *runner) checkLimits() []verdict.Limit {
 // provide the initial data.
 func (p *Program) setupLimits() []verdict.Limit {
 	var txns []verdict.SetupTransaction
-	var begin *lang.Statement
+	const none = -1
+	begin := none
 	for i, st := range p.setup {
 		boundary := lang.BoundaryOf(st.Node)
-		if boundary.Ends && begin != nil {
-			txns = append(txns, verdict.SetupTransaction{
-				End: lang.Keyword(st.Node), FirstLine: begin.Pos.Line, LastLine: st.Pos.Line,
-			})
-			begin = nil
+		if boundary.Ends && begin != none {
+			txn := verdict.SetupTransaction{
+				End: lang.Keyword(st.Node), FirstLine: p.setup[begin].Pos.Line, LastLine: st.Pos.Line,
+			}
+			if p.isTyped() {
+				txn.Text = quoteAll(p.setup[begin : i+1])
+			}
+			txns = append(txns, txn)
+			begin = none
 		}
 		if boundary.Begins {
-			begin = &p.setup[i]
+			begin = i
 		}
 	}
 	if len(txns) == 0 {
@@ -72,11 +77,10 @@ func (p *Program) setupLimits() []verdict.Limit {
 type droppedInvariants []verdict.DroppedInvariant
 
 // update takes a statement of the setup, and the names of the invariants before and after it.
-func (d *droppedInvariants) update(st lang.Statement, before, after []string) {
+func (d *droppedInvariants) update(by verdict.Statement, before, after []string) {
 	*d = slices.DeleteFunc(*d, func(l verdict.DroppedInvariant) bool { return slices.Contains(after, l.Name) })
 	for _, name := range before {
 		if !slices.Contains(after, name) {
-			by := verdict.Statement{Text: lang.Keyword(st.Node), Line: st.Pos.Line}
 			*d = append(*d, verdict.DroppedInvariant{Name: name, By: by})
 		}
 	}
@@ -112,7 +116,7 @@ func (s *search) failureLimits(thread int) (limits []verdict.Limit) {
 			continue
 		}
 		limits = append(limits, verdict.AlwaysFails{
-			Statement: verdict.Statement{Session: t.session, Text: st.Canonical(), Line: st.Pos.Line},
+			Statement: verdict.Statement{Session: t.session, Text: st.Canonical(), Line: s.program.lineOf(st.Statement)},
 			Error:     causes[0], HasOtherErrors: len(errs) > 1, MayNotComplete: mayNotComplete,
 			IsSearchPartial: isPartial, IsMistake: isInStatement(causes[0].Code),
 		})

@@ -19,7 +19,7 @@ var errNotReproduced = errors.New("its run cannot be written as a script")
 // recorder writes a script, and runs each line on a cluster of its own.
 type recorder struct {
 	sessions *session.Sessions
-	lines    []string
+	lines    scriptLines
 	last     map[string]*session.Result // the latest result of each session
 	// waits has the statements that are waiting, and whose wait the script does not expect yet.
 	waits []wait
@@ -31,6 +31,33 @@ type recorder struct {
 	format saveformat.Number
 	// failedWrites is in the order of the errors.
 	failedWrites []failedWrite
+}
+
+// scriptLine is a statement of a script, with any USE that must precede it.
+type scriptLine struct {
+	text       string
+	isDelivery bool
+}
+
+// scriptLines is a script.
+type scriptLines []scriptLine
+
+// with returns a copy of the script with further lines.
+func (s scriptLines) with(texts ...string) scriptLines {
+	s = slices.Clip(s)
+	for _, text := range texts {
+		s = append(s, scriptLine{text: text})
+	}
+	return s
+}
+
+// String returns the text of the script, without a final newline.
+func (s scriptLines) String() string {
+	texts := make([]string, len(s))
+	for i, line := range s {
+		texts[i] = line.text
+	}
+	return strings.Join(texts, "\n")
 }
 
 // wait is a statement that began to wait during a line of the script.
@@ -50,10 +77,13 @@ func newRecorder(exercises session.Exercises) (*recorder, error) {
 func (rec *recorder) add(lines ...string) {
 	for _, line := range lines {
 		line = lang.Ended(line)
-		rec.lines = append(rec.lines, line)
+		rec.lines = append(rec.lines, scriptLine{text: line})
 		index := len(rec.lines) - 1
 		for _, r := range rec.execute(line) {
 			rec.trackWait(&r, index)
+			if _, isDelivery := r.Stmt.(lang.Deliver); isDelivery {
+				rec.lines[index].isDelivery = true
+			}
 			if _, isExpect := r.Stmt.(lang.Expect); isExpect || r.By != "" {
 				continue
 			}
@@ -74,7 +104,7 @@ func (rec *recorder) useFormat(format saveformat.Number) {
 	format = cmp.Or(format, saveformat.Latest)
 	if format != rec.format {
 		rec.format = format
-		rec.lines = append(rec.lines, lang.RulesComment(format))
+		rec.lines = rec.lines.with(lang.RulesComment(format))
 	}
 }
 
@@ -118,7 +148,7 @@ func (rec *recorder) expectLast(name string, isWanted func(*session.Result) bool
 		rec.forgetWait(r)
 	}
 	for _, expectation := range expectationsOf(r) {
-		if line := name + ": " + expectation; line != rec.lines[len(rec.lines)-1] {
+		if line := name + ": " + expectation; line != rec.lines[len(rec.lines)-1].text {
 			rec.add(line)
 		}
 	}
@@ -160,7 +190,7 @@ func (rec *recorder) addWhy(subject string) {
 // wait that it does not expect.
 func (rec *recorder) expectWaits() {
 	for _, w := range slices.Backward(rec.waits) {
-		rec.lines = slices.Insert(rec.lines, w.line+1, w.session+": EXPECT WAITING")
+		rec.lines = slices.Insert(rec.lines, w.line+1, scriptLine{text: w.session + ": EXPECT WAITING"})
 	}
 }
 
@@ -170,7 +200,7 @@ func (rec *recorder) finish() (string, error) {
 		return "", rec.err
 	}
 	rec.expectWaits()
-	script := strings.Join(rec.lines, "\n") + "\n"
+	script := rec.lines.String() + "\n"
 	trial, err := newRecorder(rec.exercises)
 	if err != nil {
 		return "", err

@@ -123,7 +123,7 @@ func (s *search) smallerSearch() string {
 	isFullWithCrash := s.limits.crashes > 0 && !s.schedule.isBounded
 	if isFullWithCrash && len(s.nodes) > 2 && s.program.contains(selectsThreePhase) {
 		return "Three-phase commit with a crash on three sites has too many orders for a full search. " +
-			"Use two sites instead, or allow one delay: --delays 1 in a shell, or DELAYS 1 at the prompt."
+			"Use two sites instead, or allow one delay: " + spellOption("--delays 1", "DELAYS 1") + "."
 	}
 	return ""
 }

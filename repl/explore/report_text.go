@@ -8,6 +8,7 @@ import (
 
 	"conclave/explain/verdict"
 	"conclave/repl"
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
 	"conclave/util/text/phrase"
@@ -52,31 +53,39 @@ func (r *Report) writeViolation(b *strings.Builder, line func(string, ...any)) {
 		b.WriteString(repl.Paragraphs(c.account, reportWidth))
 	}
 	line("")
-	script := strings.Split(strings.Join(c.lines, "\n"), "\n")
-	shorter := slices.DeleteFunc(slices.Clone(script), r.program.isDelivery)
+	script := c.lines
+	shorter := slices.DeleteFunc(slices.Clone(script), func(l scriptLine) bool { return l.isDelivery })
 	if numDeliveries := len(script) - len(shorter); numDeliveries > maxPrintedDeliveries {
 		script = shorter
 		line("Counterexample, without its %d lines of DELIVER:", numDeliveries)
 	} else {
 		line("Counterexample:")
 	}
-	for _, l := range script {
+	for l := range strings.SplitSeq(script.String(), "\n") {
 		b.WriteString("  " + l + "\n")
 	}
 	line("")
 	r.writeSearch(line)
 	r.writeTogether(line)
 	line("")
-	line("To play the counterexample, type DASHBOARD COUNTEREXAMPLE after EXPLORE. Or save it with " +
-		"conclave explore -o FILE, for conclave dash or conclave diagram.")
+	line("To play the counterexample, type DASHBOARD COUNTEREXAMPLE after EXPLORE.%s",
+		inShellOr(" Or save it with conclave explore -o FILE, for conclave dash or conclave diagram.", ""))
 }
 
 // maxPrintedDeliveries is the most lines of DELIVER that a report prints. Report.Script has all of them.
 const maxPrintedDeliveries = 8
 
-// isDelivery reports whether a line of a counterexample is a DELIVER.
-func (p *Program) isDelivery(line string) bool {
-	return strings.HasPrefix(strings.TrimPrefix(line, p.operator()+": "), "DELIVER ")
+// inShellOr returns advice that names a command line, or on the web site, which has no shell, the other advice.
+func inShellOr(inShell, onSite string) string {
+	if webpage.Current != nil {
+		return onSite
+	}
+	return inShell
+}
+
+// spellOption names an option of the search in each way in which the reader can give it.
+func spellOption(flag, words string) string {
+	return inShellOr(flag+" in a shell, or "+words+" at the prompt", words)
 }
 
 // writeSearch says what was searched, and how large the search was.
@@ -98,6 +107,9 @@ func (r *Report) writeSearch(line func(string, ...any)) {
 	for _, problem := range r.problems {
 		line("In at least one run, %s.", lang.Escape(problem))
 	}
+	if added := r.program.addedToSetup; added != nil {
+		line("Taken for set-up, and run once without added faults: %s.", lang.Escape(quoteAll(added)))
+	}
 	if n := r.program.numUndone; n > 0 {
 		line("Left out: %s that BACK undoes.", phrase.Count(n, "statement"))
 	}
@@ -105,20 +117,25 @@ func (r *Report) writeSearch(line func(string, ...any)) {
 		line("Ignored, because the model checker orders the events: %s.", r.program.ignoredKeywords())
 	}
 	if r.limits.drops == 0 && slices.ContainsFunc(r.program.ignored, isDrop) {
-		line("So that DROP loses no message here. To try the loss of each message, allow one: --drops 1 in a shell, " +
-			"or DROPS 1 at the prompt.")
+		line("So that DROP loses no message here. To try the loss of each message, allow one: %s.",
+			spellOption("--drops 1", "DROPS 1"))
 	}
 	// In the user's own run, the expectations are only the results that SAVE has added.
-	hasOwnExpectations := r.program.Name != "" || r.expect
+	hasOwnExpectations := !r.program.isTyped() || r.expect
 	if text := r.program.expectations.summary(r.expect); text != "" && hasOwnExpectations {
 		line("%s", text)
 	}
-	if r.program.Name == "" && r.expect {
+	if r.program.isTyped() && r.expect {
 		line("Those are the results that your statements have had. To require others, explore a file.")
 	}
 	line("")
 	line("%s, %s, %s", phrase.Count(r.States, "state"), phrase.Count(r.Choices, "transition"),
 		phrase.Count(r.Ends, "terminal state"))
+}
+
+func isPrepare(st lang.Stmt) bool {
+	_, is := st.(lang.Prepare)
+	return is
 }
 
 func isDrop(st lang.Statement) bool {
@@ -177,7 +194,7 @@ func (r *Report) writeVerdict(line func(string, ...any)) {
 		if r.program.hasOwnFaults() {
 			unless += " or the script has partitioned the network or damaged a disk"
 		}
-		if r.program.contains(func(st lang.Stmt) bool { return lang.Keyword(st) == "PREPARE" }) {
+		if r.program.contains(isPrepare) {
 			unless += " or a transaction prepared by name is undecided"
 		}
 		line("Exhaustive. In every state each transaction is atomic, the results reported to "+
@@ -234,8 +251,9 @@ func (r *Report) writeCoverage(line func(string, ...any)) {
 		line("%s", r.smallerSearch)
 	}
 	if !r.stopped {
-		line("To go further, give conclave explore a larger --memory or --states. To try fewer orders, give it " +
-			"a small --delays. To accept this search, give it --allow-incomplete.")
+		line("%s", inShellOr("To go further, give conclave explore a larger --memory or --states. To try fewer "+
+			"orders, give it a small --delays. To accept this search, give it --allow-incomplete.",
+			"To try fewer orders, add DELAYS 0 or DELAYS 1."))
 	}
 }
 
@@ -281,20 +299,23 @@ func (p *Program) label(thread, at int) string {
 	return p.threads[thread].session + " " + p.statementLabel(thread, at)
 }
 
-// statementLabel returns the text of a statement, with its line number if the session has the same
-// statement twice.
+// statementLabel returns the text of a statement. If the session has the same statement twice, it adds the line
+// number or, in a typed run, which of them it is.
 func (p *Program) statementLabel(thread, at int) string {
 	t := p.threads[thread]
 	text := t.stmts[at].Canonical()
-	same := 0
-	for _, st := range t.stmts {
-		if st.Canonical() == text {
-			same++
+	var same []int
+	for i := range t.stmts {
+		if t.stmts[i].Canonical() == text {
+			same = append(same, i)
 		}
 	}
 	label := lang.Escape(text)
-	if same > 1 {
-		label += fmt.Sprintf(" (line %d)", t.stmts[at].Pos.Line)
+	switch {
+	case len(same) == 1:
+		return label
+	case p.isTyped():
+		return fmt.Sprintf("%s (%d of %d)", label, slices.Index(same, at)+1, len(same))
 	}
-	return label
+	return fmt.Sprintf("%s (line %d)", label, t.stmts[at].Pos.Line)
 }

@@ -1,11 +1,13 @@
 package explore
 
 import (
+	"fmt"
 	"os"
 	"regexp"
 	"strings"
 	"testing"
 
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -110,6 +112,50 @@ func TestFileNamedLikeAnOptionNeedsQuotes(t *testing.T) {
 			if len(stmts) != 1 || stmts[0].Node != lang.Stmt(want) {
 				t.Errorf("%s is parsed as %+v", text, stmts)
 			}
+		}
+	}
+}
+
+func TestExploreWithoutAFileAcceptsAnOrdinarySession(t *testing.T) {
+	const (
+		accounts = "MSET ann 100 zoe 100\nINVARIANT total SUM KEYS ann zoe = 200\n"
+		transfer = "BEGIN; INCR ann -5; INCR zoe 5; COMMIT\n"
+	)
+	for _, test := range []struct{ typed, want, unwanted string }{
+		{accounts + transfer, "added faults: MSET ann 100 zoe 100; INVARIANT total SUM KEYS ann zoe = 200. ", "line"},
+		{accounts, "no transaction follows. Type a transaction now", "line"},
+		{"BEGIN; PUT a 1; SET isolation serializable; COMMIT; GET a", "faults: BEGIN; PUT a 1; SET isolation serializable; COMMIT. ", "line"},
+		{"b: PUT a 1\nSET isolation serializable\nGET a", "SET isolation serializable, in your run: SET must come before", "line"},
+		{transfer + "SET without forced-prepare", "it leaves out SET without forced-prepare", "set-up"},
+		{"COMMIT; ROLLBACK; LOCK a; KILL n9; SELECT * FROM t;\nb: PUT a 1", "it leaves out COMMIT and 4 more statements", "main"},
+		{"PUT a 0\nb: CPUT a 0 1\nc: CPUT a 0 2", "c CPUT a 0 2 2, CONDITION_FAILED", "leaves out"},
+		{"b: PUT zoe 1; ROLLBACK", "b PUT zoe 1 ok, cancelled", "leaves out"},
+		{"SET dialect postgres\nBEGIN; PUT a 1; SELECT * FROM t;\nCOMMIT", "main COMMIT TXN_ABORTED", "leaves out"},
+		{"CLUSTER NODES 1\nb: SELECT * FROM t;\nc: CREATE TABLE t (k INT PRIMARY KEY);", "NO_SUCH_TABLE", "leaves out"},
+		{
+			"KILL n1 AT decision.logged\nBEGIN; PUT ann 1; PUT zoe 2; COMMIT\nbob: GET zoe\nmain: RECOVER n1",
+			"main's BEGIN; PUT ann 1; PUT zoe 2; COMMIT ran once", "line",
+		},
+		{"b: PUT a 1\nc: GET a; GET a", "c GET a (2 of 2)", "line"},
+	} {
+		r := newPrompt(t, session.Config{Policy: session.KeepGoing}).enter(test.typed + "\nEXPLORE")
+		text := oneLine(fmt.Sprint(r.Text, r.Error, r.Notes, r.Warnings))
+		if !strings.Contains(text, test.want) || strings.Contains(text, test.unwanted) {
+			t.Errorf("%s\nwant %q, and not %q:\n%s", test.typed, test.want, test.unwanted, text)
+		}
+	}
+}
+
+func TestCounterexampleOfATypedRunOnTheSite(t *testing.T) {
+	webpage.Current = &webpage.Page{}
+	t.Cleanup(func() { webpage.Current = nil })
+	r := newPrompt(t, session.Config{}).enter("SET without forced-prepare; MSET ann 1 zoe 2; EXPLORE CRASHES 1")
+	if !strings.Contains(r.Text, "  SET without forced-prepare\n") {
+		t.Fatal(r.Text, r.Error)
+	}
+	for _, unwanted := range []string{"without nothing", "conclave explore", "--"} {
+		if strings.Contains(oneLine(r.Text), unwanted) {
+			t.Errorf("the report has %q:\n%s", unwanted, r.Text)
 		}
 	}
 }

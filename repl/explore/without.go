@@ -10,11 +10,21 @@ import (
 // missingRule returns the rule that the setup leaves out, or safety.Nothing.
 func (p *Program) missingRule() (rule safety.Rule) {
 	for _, st := range p.setup {
-		if set, isSet := st.Node.(lang.Set); isSet && set.Name == "without" {
-			rule, _ = safety.Lookup(set.Word)
+		if omitted, isSet := ruleOf(st.Node); isSet {
+			rule = omitted
 		}
 	}
 	return rule
+}
+
+// ruleOf returns the rule that a SET without leaves out. It returns false for any other statement.
+func ruleOf(st lang.Stmt) (rule safety.Rule, isSet bool) {
+	set, _ := st.(lang.Set)
+	if set.Name != "without" {
+		return safety.Nothing, false
+	}
+	rule, _ = safety.Lookup(set.Word)
+	return rule, true
 }
 
 // withMissingRule returns the description of a violation, which may be "", with the name of the missing rule.

@@ -12,6 +12,7 @@ import (
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
+	"conclave/util/text/phrase"
 )
 
 // analyzer runs EXPLORE, COMPARE and SCHEDULE. They create scratch clusters, and never touch the
@@ -114,23 +115,40 @@ func (an analyzer) exploreRun(call *stmt.Call, st lang.Explore) *Error {
 	// The script has the whole CLUSTER statement, except for a seed that is too large for it.
 	an.config = an.config.withoutClusterDefaults()
 	an.config.Seed = an.topology.Seed
-	src := []byte(saved.text.String())
+	script, refused := withoutRefused(saved.text.String())
+	src := []byte(script)
 	stmts, _ := lang.ParseFile("", src)
 	const toCorrect = "SAVE run.kv writes a file that you can correct and explore. Or RESET, and start again."
 	if err := an.refuseUnexplorable("", stmts); err != nil {
 		return withNextStep(err, toCorrect)
 	}
 	found := an.config.Explore(st, src, an.configFor(call), an.cancelled)
-	switch {
-	case len(found.Errors) == 0:
+	if len(found.Errors) == 0 {
 		an.report(call, found)
+		call.Note(describeRefused(refused))
 		return found.Verdict()
-	case errors.Is(found.Errors[0], verdict.ErrNothingToExplore):
+	}
+	const example = "such as BEGIN; PUT ann 1; PUT zoe 2; COMMIT."
+	if errors.Is(found.Errors[0], verdict.ErrNothingToExplore) {
 		return withNextStep(errs.New(errcode.Limit, "there is nothing to explore since the last RESET or CLUSTER."),
-			"Type a transaction first, such as BEGIN; PUT ann 1; PUT zoe 2; COMMIT. "+
-				"Or name a file or a lesson: EXPLORE transfer CRASHES 1.")
+			"Type a transaction first, "+example+" Or name a file or a lesson: EXPLORE transfer CRASHES 1.")
+	}
+	if _, lacksTxn := errors.AsType[verdict.NoTxnAfterSetup](found.Errors[0]); lacksTxn {
+		return withNextStep(refusalOf(found.Errors[0]), "Type a transaction now, "+example+" Then EXPLORE again.")
 	}
 	return withNextStep(refusalOf(found.Errors[0]), toCorrect)
+}
+
+// describeRefused returns a note on the statements that EXPLORE has left out of the user's run, or "".
+func describeRefused(refused []lang.Statement) string {
+	if len(refused) == 0 {
+		return ""
+	}
+	subject := phrase.Clip(refused[0].Canonical())
+	if len(refused) > 1 {
+		subject += " and " + phrase.Count(len(refused)-1, "more statement")
+	}
+	return "it leaves out " + subject + ", which every order would refuse"
 }
 
 // withNextStep appends advice to an error that has none.
@@ -172,7 +190,7 @@ func (an analyzer) refuseUnexplorable(file string, script []lang.Statement) *Err
 			if _, isSpread := st.Node.(lang.Spread); isSpread { // as wherever else it is refused
 				code = errcode.Limit
 			}
-			return errs.New(code, "%s: %s.", verdict.Place(file, st.Pos.Line), why)
+			return errs.New(code, "%s: %s.", verdict.PlaceOf(file, st.Pos.Line, st.Canonical()), why)
 		}
 	}
 	return nil
