@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"conclave/engine"
-	"conclave/engine/safety"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -124,15 +123,7 @@ func (p *Program) recordSetup(rec *recorder, run *runner) {
 	if text := lang.Canonical(cluster); text != "CLUSTER" {
 		rec.add(text)
 	}
-	omitted := safety.Nothing
-	for _, st := range slices.Concat(setup, p.syncStatements(run.runOptions)) {
-		// SAVE starts a run that changes this setting with SET without nothing.
-		if rule, isSet := ruleOf(st.Node); isSet {
-			if rule == omitted {
-				continue
-			}
-			omitted = rule
-		}
+	for _, st := range slices.Concat(withoutIdleOmissions(setup), p.syncStatements(run.runOptions)) {
 		text := st.Canonical()
 		if _, use := st.Node.(lang.Use); !use && st.Session != mainSession && st.Session != "" {
 			text = prefixed(st.Session, st)

@@ -27,6 +27,32 @@ func ruleOf(st lang.Stmt) (rule safety.Rule, isSet bool) {
 	return rule, true
 }
 
+// withoutIdleOmissions returns a setup without each SET without that has no effect: it changes nothing, or another
+// replaces it before anything but a SET has run. SAVE starts with such a statement if a run changes the setting.
+func withoutIdleOmissions(setup []lang.Statement) (kept []lang.Statement) {
+	current := safety.Nothing
+	for i, st := range setup {
+		if rule, isSet := ruleOf(st.Node); isSet {
+			if rule == current || startsWithOmission(setup[i+1:]) {
+				continue
+			}
+			current = rule
+		}
+		kept = append(kept, st)
+	}
+	return kept
+}
+
+// startsWithOmission reports whether the leading SETs of stmts include a SET without.
+func startsWithOmission(stmts []lang.Statement) bool {
+	for _, st := range stmts {
+		if set, isSet := st.Node.(lang.Set); !isSet || set.Name == "without" {
+			return isSet
+		}
+	}
+	return false
+}
+
 // withMissingRule returns the description of a violation, which may be "", with the name of the missing rule.
 func (p *Program) withMissingRule(violation string) string {
 	rule := p.missingRule()
