@@ -25,10 +25,8 @@ the database in DATABASE_URL and the PG* variables. Quote each whole command:
   conclave race --init schema.sql 'python withdraw.py 60'
 A suite is a TOML file whose keys are the flags below, with a table [commands]
 of names and shell commands. Each pair of the named commands is raced.`,
-		Tail: `The exit code is 1 for a race, fault or invariant, and 2 if there is no verdict.
-The warnings error, conflict, and answer after a late read pass. The warnings
-partial, overwrite, queue, order, and answer after a retry may hide damage, so
-they leave no verdict until you --accept them.`,
+		Tail: `Exit code: 1 for a race, fault or invariant. 2 for no verdict, as for a warning
+that may hide damage: partial, overwrite, queue, order, or answer after a retry.`,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) { declareFlags(opts, f) },
 		Run: func(o *repl.Options, args []string) int {
 			opts.Commands = args

@@ -588,8 +588,9 @@ pay_with_new_key() {
     sql "INSERT INTO mutex VALUES ('$key'); UPDATE accounts SET balance = balance - 30 WHERE id = 1"
 }
 
-# sign_up inserts a name with a new salt in each attempt. If the name exists, it prints $1, or $2 after a retry.
 insert_name() { sql "INSERT INTO mutex VALUES ('ann'); UPDATE jobs SET worker = '$(random_key)' WHERE id = 1" 2>&1; }
+
+# sign_up inserts a name. If the name exists, it prints $1, or $2 after a retry.
 sign_up() {
     error=$(insert_name) && echo welcome && return
     case $error in
@@ -604,10 +605,10 @@ claim_job() {
     if [ -n "$id" ]; then echo yours; else echo taken; fi
 }
 
-# insert_unless_found prints nothing for a name that exists. If its retry fails too, it says that it does not know.
+# insert_unless_found fails for a name that exists. If its retry gets an error, it says that it does not know.
 insert_unless_found() {
-    [ -z "$(sql 'SELECT name FROM mutex')" ] || return 0
-    if retrying sql "INSERT INTO mutex VALUES ('ann')" 2>/dev/null; then echo welcome; else echo unknown; fi
+    [ -z "$(sql 'SELECT name FROM mutex')" ] || return 1
+    retrying sql "INSERT INTO mutex VALUES ('ann')" 2>/dev/null || { echo unknown; return 1; }
 }
 
 # pay_with_key charges once for its key. In each attempt, it also runs the statement $1.
