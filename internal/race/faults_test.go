@@ -23,6 +23,8 @@ func TestReportsOnRetries(t *testing.T) {
 		{"retrying pay_with_key 'INSERT INTO log VALUES (1)'", "or --ignore log ", "idempotency"},
 		{`request() { sql "INSERT INTO log VALUES ('$(random_key)')" && pay_with_key; }; retrying request`,
 			"only one row in mutex", "idempotency"},
+		{"retrying sql 'INSERT INTO log VALUES (1); UPDATE accounts SET balance = 70, version = 7 WHERE version <> 7'",
+			"does not guard the other writes", "idempotency"},
 		{"retrying sql 'UPDATE accounts SET balance = balance - 1, version = version + 1'", "or --ignore accounts ", "mutex"},
 		{"retrying sql 'INSERT INTO log VALUES (1); UPDATE accounts SET version = version + 1'", "Give each", "--ignore"},
 		{"retrying sql 'INSERT INTO accounts VALUES (3, 5) ON CONFLICT (id) DO UPDATE SET balance = accounts.balance + 5'",

@@ -23,8 +23,28 @@ func (f *Finding) adviseOnRepeatedWrite() string {
 	case keyTable != "":
 		return "The request has only one row in " + keyTable + ", but that does not guard the repeated write. If the " +
 			"row identifies the request, make that write in the transaction that inserts the row, and only if the row is new."
+	case f.skipsGuardedWrite():
+		return "The condition of one write keeps the retry from repeating it, but does not guard the other writes. " +
+			"Make those in the same transaction, and only if that write has changed a row."
 	}
 	return fixIdempotency
+}
+
+// skipsGuardedWrite reports whether an UPDATE that has changed rows up to the fault changes none after it, as one does
+// that keeps the request's key in the row: SET last_key = $1 WHERE last_key <> $1.
+func (f *Finding) skipsGuardedWrite() bool {
+	hasChangedRows, isAfterFault := map[string]bool{}, false
+	for _, e := range f.Events {
+		for _, st := range e.Request.Statements {
+			if !isAfterFault && st.Has("set") && st.Changed() > 0 {
+				hasChangedRows[st.Shape()] = true
+			} else if isAfterFault && hasChangedRows[st.Shape()] && st.Err == nil && st.Changed() == 0 {
+				return true
+			}
+		}
+		isAfterFault = isAfterFault || e.Fault != ""
+	}
+	return false
 }
 
 // keyTable returns a table that can hold the program's idempotency key, or "". The run has inserted into it, has left no
