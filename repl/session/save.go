@@ -38,6 +38,8 @@ func handleSave(s *Sessions, call *callState, st lang.Save) *Error {
 	if err != nil {
 		return err
 	}
+	// What the user appends to the file follows today's rules.
+	w.useFormat(saveformat.Latest)
 	for _, a := range w.attachments {
 		path := filepath.Join(filepath.Dir(st.File), a.name)
 		if err := s.config.writeFile(call.shared(), userfile.File{Path: path, Data: []byte(a.content)}); err != nil {
@@ -428,12 +430,19 @@ func isOnlyBusy(results []Result) bool {
 	return len(results) == 1 && results[0].Error != nil && results[0].Error.Code == errcode.Busy
 }
 
+// useFormat makes the following lines follow the rules of a format.
+func (w *scriptWriter) useFormat(format saveformat.Number) {
+	if format != cmp.Or(w.format, saveformat.Latest) {
+		w.format = format
+		w.line(lang.RulesComment(format))
+	}
+}
+
 // write appends a statement, and an expectation for each of its results.
 func (w *scriptWriter) write(st lang.Statement, results []Result) {
 	results = slices.DeleteFunc(results, func(r Result) bool { return isBackground(&r) })
-	if st.Format != 0 && st.Format != cmp.Or(w.format, saveformat.Latest) {
-		w.format = st.Format
-		w.line(lang.RulesComment(w.format))
+	if st.Format != 0 {
+		w.useFormat(st.Format)
 	}
 	st = w.detachData(st)
 	text := lang.CanonicalFor(st.Node, w.names)
