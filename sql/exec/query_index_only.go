@@ -36,6 +36,9 @@ func (rd *reader) decodeEntry(r *Executor, row types.Row) bool {
 	}
 	rd.countWork(1)
 	rd.lastKey = rd.entries[0]
+	if r.Observer != nil {
+		r.noteIndexEntry(rd.table, rd.index, rd.entries[0])
+	}
 	if !rd.skipsEntries && !schema.DecodeEntry(rd.table, rd.index, rd.entries[0], row, rd.skipsKey) {
 		r.fail(invalidRow(rd.table, rd.entries[0]))
 	}

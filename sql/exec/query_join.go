@@ -31,6 +31,9 @@ type join struct {
 	lookups int
 	lookup  operator // the matches of the left row, if they are looked up
 
+	// selected is the result of tablesSelectedBy.
+	selected []*bind.Relation
+
 	ahead *rowsAhead // see readAhead
 	hashTrial
 	demand demand
@@ -62,6 +65,14 @@ type joinRow struct {
 }
 
 func (j *join) next(r *Executor) bool {
+	hasRow := j.nextPair(r)
+	if hasRow {
+		r.observeRows(j.selected)
+	}
+	return hasRow
+}
+
+func (j *join) nextPair(r *Executor) bool {
 	for j.left != nil {
 		if !j.hasLeft && !j.advance(r) {
 			if r.halted {

@@ -75,5 +75,5 @@ func (j *join) readAhead(r *Executor) {
 		swapped.Kind = "RIGHT"
 	}
 	left := r.open(j.Right)
-	*j = join{Join: swapped, left: left, right: a, kept: a.slots, leftProbes: j.newProbes(r, left)}
+	*j = join{Join: swapped, left: left, right: a, kept: a.slots, leftProbes: j.newProbes(r, left), selected: j.selected}
 }

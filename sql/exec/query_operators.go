@@ -32,11 +32,13 @@ func (r *Executor) open(n plan.Node) operator {
 	case *plan.Scan:
 		return r.openScan(n)
 	case *plan.Filter:
-		return &filter{input: input{operator: r.open(n.Input)}, terms: n.Terms}
+		selected := r.tablesSelectedBy(n)
+		return &filter{input: input{operator: r.open(n.Input)}, terms: n.Terms, selected: selected}
 	case *plan.Project:
 		return &project{Project: n, input: input{operator: r.open(n.Input)}}
 	case *plan.Join:
-		return &join{Join: n, left: r.open(n.Left)}
+		selected := r.tablesSelectedBy(n)
+		return &join{Join: n, left: r.open(n.Left), selected: selected}
 	case *plan.Lock:
 		r.noteDirectLocks(n)
 		return r.openLock(n)
@@ -133,11 +135,16 @@ func (v *values) next(r *Executor) bool {
 type filter struct {
 	input input
 	terms []*bind.Expr
+	// selected is the result of tablesSelectedBy.
+	selected []*bind.Relation
 }
 
 func (f *filter) next(r *Executor) bool {
 	for f.input.peek(r) {
 		if matches := r.allTrue(f.terms); !f.input.consume(r) || matches {
+			if !r.halted {
+				r.observeRows(f.selected)
+			}
 			return matches
 		}
 	}

@@ -107,7 +107,7 @@ func (s *scan) skipUnusedColumns(r *Executor) {
 		// A sort or a merge may use the primary key although no expression reads it: to break ties,
 		// or to restore the order of a swapped join. A sorter is opened before the scans below it.
 		mayBeSorted := r.hasSorter || s.Ordered() != nil
-		in.skipsKey = !mayBeSorted && !slices.ContainsFunc(t.Key.Columns, isUsed)
+		in.skipsKey = !mayBeSorted && r.Observer == nil && !slices.ContainsFunc(t.Key.Columns, isUsed)
 	}
 }
 
@@ -217,7 +217,7 @@ func (s *scan) start(r *Executor) {
 	s.considerTable(r)
 	if in.index != &t.Key && in.selectivity == nil && in.isCovered() && s.hasOnlyMatches() {
 		s.needsFilter = false
-		in.skipsEntries = s.IsCounted
+		in.skipsEntries = s.IsCounted && r.Observer == nil
 	}
 }
 
@@ -293,6 +293,9 @@ func (s *scan) next(r *Executor) bool {
 		matches := !s.needsFilter || r.allTrue(s.Filter)
 		if s.hasRow = r.halted; !r.halted {
 			s.countTested()
+		}
+		if r.Observer != nil && matches && !r.halted {
+			s.observeMatch(r)
 		}
 		if matches || r.halted {
 			s.fallback = nil

@@ -53,6 +53,9 @@ func (r *Executor) evalSemiJoin(q *bind.Query) (exists, isEvaluated bool) {
 	}
 	witness := j.witnesses.get(r, key)
 	j.input.probes.add(r, key, cmp.Or(witness, noWitness))
+	if r.Observer != nil && witness != "" {
+		r.observeRow(j.Scan.Table, witness)
+	}
 	return witness != "", true
 }
 

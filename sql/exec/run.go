@@ -66,6 +66,8 @@ type Job struct {
 	Poller Poller      // may be nil
 	Drawn  *LastValues // the session's latest values of sequences; may be nil
 	Plans  *PlanCache  // may be nil
+	// Observer, if not nil, receives the scanned rows that the statement selects.
+	Observer RowObserver
 	// DefersSnapshot is set for a LOCK TABLE that precedes the transaction's snapshot.
 	DefersSnapshot bool
 	// OwnsCluster is set if Catalog sees every write. A program that embeds the engine can write keys without

@@ -47,6 +47,7 @@ type Executor struct {
 	effectsDone int   // the number of Plan.Effects that have run
 	sequences   sequenceState
 	advisory    advisoryState
+	observed    observedRows
 	ddl         *definer // nil unless the statement works on whole tables
 	// hasNotedSnapshot is set by noteSnapshot.
 	hasNotedSnapshot bool
@@ -236,6 +237,9 @@ func (r *Executor) handleResult(op *engine.Op, got *engine.Result) {
 	r.hasYielded = false
 	if !r.inSideTxn && (op.Kind == engine.OpGet || op.Kind == engine.OpScan) {
 		r.noteSnapshot()
+	}
+	if r.Observer != nil && op.Kind == engine.OpScan {
+		r.noteScanned(got.Pairs)
 	}
 	switch {
 	case r.err != nil: // rolling back to the savepoint
