@@ -187,6 +187,7 @@ func (l *eventLog) addConsequences(sess *session.Sessions, trace []engine.TraceV
 		if l.isConsequence(e) {
 			l.addTraced(sess, e)
 		}
+		l.addRowReads(e.Seq)
 	}
 	for i := range results {
 		r := &results[i]

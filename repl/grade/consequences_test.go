@@ -197,13 +197,13 @@ func TestEventMatchesMessages(t *testing.T) {
 				"ADVANCE 1s\nEVENT op=deliver message=OUTCOME from=n1 to=n2 value=committed"},
 		{"no vote", transferOnN3, "VOTE n2 NO; alice: COMMIT", "EVENT message=VOTE from=n2 value=no"},
 		{"lost", transferOnN3, "DROP n3 n2; alice: COMMIT", "EVENT op=lost message=PREPARE from=n3 to=n2"},
+		{"lower case", transferOnN3, "alice: COMMIT", "EVENT message=commit"},
 		{"other lines", "", "GET zoe", "EVENT op=deliver node=n3\nNO EVENT node=n3 | op=$any node=n3"},
 		{"named nodes", "CLUSTER SITES Bank: | Paris: A=1", "GET A", "EVENT message=READ from=bank to=PARIS"},
 	})
 	for line, want := range map[string]string{
-		"EVENT message=COMIT":  "did you mean COMMIT?",
-		"EVENT message=commit": "did you mean COMMIT?",
-		"NO EVENT to=n2":       "n2 is called Paris",
+		"EVENT message=COMIT": "did you mean COMMIT?",
+		"NO EVENT to=n2":      "n2 is called Paris",
 	} {
 		_, err := ParseRubric("r.kv", []byte("CLUSTER SITES Bank: | Paris: A=1\n"+taskHeader+line))
 		if err == nil || !strings.Contains(err.Error(), want) {

@@ -8,10 +8,11 @@
 //	SCAN => alice=off bob=off
 //
 // A task names a transaction with a variable (variables.go). It checks what happened, and in which
-// order, with patterns (patterns.go) over a log of events (events.go). Each line judges all that the
+// order, with patterns (patterns.go) over a log of events (events.go, causes.go). A line that nothing can match is
+// refused (vocabulary.go, possible.go, rows.go). Each line judges all that the
 // student has caused up to that line (consequences.go), under the rubric's declarations alone
 // (invariants.go). A student can solve the exercise at the prompt (practice.go), and hand in what SAVE
-// writes (saved.go). The author of a rubric tests it against right and wrong answers (verify.go).
+// writes (saved.go, changed.go). The author of a rubric tests it against right and wrong answers (verify.go).
 //
 // Package class divides the files among the students, and find.go selects each student's scripts.
 // A browser only lets a student practise, so its build omits the files that grade a class.

@@ -54,12 +54,17 @@ type cells = [numColumns]string
 type event struct {
 	cells
 	seq uint64 // of the trace event that it comes from, or follows
+	// keyword is that of the statement which has run the operation in the column statement, if the two differ.
+	keyword string
 }
 
 // String formats the event in the syntax of a pattern.
 func (e *event) String() string {
 	var pairs []string
 	for column, cell := range e.cells {
+		if column == colStatement && e.keyword != "" {
+			pairs = append(pairs, "statement="+e.keyword)
+		}
 		if cell != "" {
 			pairs = append(pairs, columnNames[column]+"="+lang.Quote(cell))
 		}
@@ -73,6 +78,10 @@ type eventLog struct {
 	events []*event
 	txns   map[string]*loggedTxn
 	seq    uint64 // of the last trace event that was read
+
+	causes   causes
+	rowReads []rowRead           // that have no event yet
+	crashes  map[string][]uint64 // the seq of each crash of each node
 
 	// cluster is the one on which the submission runs. A task may replace that of the sessions.
 	cluster *engine.Cluster
@@ -88,6 +97,17 @@ type eventLog struct {
 	isStale       bool // the cluster has run since the last call of update
 }
 
+func (r *Rubric) newEventLog() *eventLog {
+	return &eventLog{
+		txns:    map[string]*loggedTxn{},
+		causes:  causes{unassigned: map[string][]*event{}, waiting: map[string]*lang.Row{}},
+		crashes: map[string][]uint64{},
+
+		hasMessages:   r.hasEventTerm(term.asksForMessages),
+		hasRaftEvents: r.hasEventTerm(term.namesRaftOp),
+	}
+}
+
 // request is a statement that a client has submitted.
 type request struct{ statement, key, value string }
 
@@ -95,6 +115,8 @@ type request struct{ statement, key, value string }
 type loggedTxn struct {
 	id                   uint64
 	session              string
+	node                 string // its coordinator
+	beginSeq, lastSeq    uint64 // its first and its latest trace event
 	mode, level, outcome string
 	request              request    // its latest operation
 	op                   *engine.Op // that operation's kind and operands
@@ -103,6 +125,7 @@ type loggedTxn struct {
 	unknownSeq           uint64     // when its client was told that the outcome is unknown, or 0
 
 	hasBeginEvent, hasCommitEvent bool
+	hasAbortEvent                 bool // or one of a rollback
 	// author has begun the transaction, or has taken it over. It decides whether the log follows the transaction.
 	author author
 
@@ -145,11 +168,13 @@ func (l *eventLog) recordTrace(sess *session.Sessions) {
 	for i := range trace {
 		l.addRaftEvents(&trace[i])
 		l.addTraced(sess, &trace[i])
+		l.addRowReads(trace[i].Seq)
 	}
 }
 
 // addResult adds the events of a statement's result. The trace up to it must have been added.
 func (l *eventLog) addResult(sess *session.Sessions, r *session.Result) {
+	l.causes.note(r)
 	c := cells{colOp: "statement", colTxn: r.Txn, colSession: r.Session,
 		colStatement: lang.Keyword(r.Stmt), colValue: r.Statement}
 	switch st := r.Stmt.(type) {
@@ -237,8 +262,13 @@ func (l *eventLog) addTraced(sess *session.Sessions, e *engine.TraceView) {
 	}
 	if e.Txn != 0 && !t.hasBeginEvent {
 		t.hasBeginEvent = true
+		t.node, t.beginSeq = e.Node, e.Seq
 		l.txns[c[colTxn]] = t
 		l.add(e.Seq, cells{colOp: "begin", colTxn: c[colTxn], colNode: e.Node})
+	}
+	t.lastSeq = e.Seq
+	if e.EventKind() == engine.TraceCrash {
+		l.crashes[e.Node] = append(l.crashes[e.Node], e.Seq)
 	}
 	isContinued := e.EventKind() == engine.TraceSubmit || e.EventKind() == engine.TraceResolved
 	if isContinued && l.phase == byStudent {
@@ -260,7 +290,7 @@ func (l *eventLog) addTraced(sess *session.Sessions, e *engine.TraceView) {
 		c[colStatement] = t.request.statement
 		for _, holder := range view.Items(e.Payload.Holders) {
 			c[colBy] = phrase.Txn(holder)
-			l.add(e.Seq, c)
+			l.addOperation(e.Seq, t, c)
 		}
 	default:
 		c[colValue] = cmp.Or(e.RecordType(), e.Detail)
@@ -288,13 +318,14 @@ var replyOps = map[string]string{
 func (l *eventLog) addReply(e *engine.TraceView, t *loggedTxn, c cells) {
 	add := func(op, key, value string) *event {
 		c[colOp], c[colKey], c[colValue] = op, key, value
-		return l.add(e.Seq, c)
+		return l.addOperation(e.Seq, t, c)
 	}
 	t.replySeq = e.Seq
 	request := &t.request
 	if op := replyOps[e.ReplyType()]; op != "" {
 		add(op, "", "")
 		t.hasCommitEvent = t.hasCommitEvent || op == "commit"
+		t.hasAbortEvent = t.hasAbortEvent || op != "commit"
 	}
 	hasSucceeded := e.ReplyType() == view.ReplyOK || e.ReplyType() == view.ReplyValue
 	d := operation.Named(request.statement)
@@ -403,6 +434,10 @@ func (l *eventLog) updateTxn(t *loggedTxn, h *engine.HistoryTxn) {
 	}
 	if t.hasCommitEvent {
 		t.outcome = engine.HistoryCommitted.String()
+	}
+	l.addUntoldAbort(t, h)
+	if t.hasAbortEvent && h.Answer == engine.HistoryOpen {
+		t.outcome = engine.HistoryAborted.String()
 	}
 }
 

@@ -204,6 +204,7 @@ func (sel *selector) submission(student *class.Student) Submission {
 	default:
 		s.Problem = "there is no .kv or .txt file, only " + listNames(s.Path, s.Files)
 	}
+	s.Files = append(s.Files, student.FolderFiles...)
 	return s
 }
 

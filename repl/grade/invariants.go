@@ -16,7 +16,10 @@ import (
 func (r *Rubric) asksForInvariant() bool {
 	namesInvariant := func(t term) bool {
 		isTextColumn := t.column == colStatement || t.column == colValue
-		return isTextColumn && t.relation == "=" && strings.HasPrefix(t.value, errcode.Invariant)
+		// A value without a space may be data, so only the text of a statement counts in any case.
+		firstWord, _, isText := strings.Cut(t.value, " ")
+		isNamed := strings.HasPrefix(t.value, errcode.Invariant) || (isText && lang.KeywordOf(firstWord) == errcode.Invariant)
+		return isTextColumn && t.relation == "=" && isNamed
 	}
 	for _, p := range r.patterns {
 		if !p.isNegated && p.hasTerm(namesInvariant) {

@@ -129,7 +129,7 @@ func TestResultsThatVariablesIgnore(t *testing.T) {
 	for task, passes := range map[string]bool{
 		"PUT b 1; AFTER 1s PUT c 1; AFTER 2s VERSIONS b; ADVANCE 3s => txn=$x": false,
 		"PUT b 1; AFTER 1s VERSIONS b; WAL; ADVANCE 3s => txn=$x":              false,
-		"CHECKPOINT n1; WAL n1 => txn=$x type=CHECKPOINT":                      false,
+		"KILL n1; RECOVER n1; WAL n1 => txn=$x type=START":                     false,
 		"PUT b 1; WAL n1 => txn=$x":                                            true,
 	} {
 		got := gradeText(t, parse(t, "# submission\n# task (1 point): x\n"+task), t.TempDir(), "")

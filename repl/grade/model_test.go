@@ -148,6 +148,10 @@ func randomLine(r *rand.Rand, set map[string]bool) modelLine {
 			conditions = append(conditions, p, p)
 		}
 	}
+	// No real event has by together with these, so a rubric could not ask for one.
+	if slices.Contains(naming, modelPair{"by", "$t2"}) {
+		conditions = slices.DeleteFunc(conditions, func(p modelPair) bool { return p.name == "op" || strings.HasPrefix(p.name, "value") })
+	}
 	for range 1 + r.IntN(2) {
 		line.alternatives = append(line.alternatives, append(slices.Clone(naming), pick(r, conditions...)))
 	}

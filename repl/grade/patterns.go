@@ -1,6 +1,7 @@
 package grade
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,6 +12,8 @@ import (
 	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
 	"conclave/repl/result"
+	"conclave/util/text/kvtext"
+	"conclave/util/text/lazy"
 )
 
 // Three kinds of expectation exist only in rubrics:
@@ -37,13 +40,25 @@ type term struct {
 	column   int
 	relation string // "=", "!=", "after" or "before"
 	value    string // a constant, or a variable with its $
+	// text is the constant of the column value, as the text of a statement. It is nil until forNodes has set it.
+	text *statementText
+}
+
+// String formats a term of = or != as a rubric has it.
+func (t term) String() string {
+	value := lang.Quote(t.value)
+	if strings.Contains(t.value, "|") {
+		value = kvtext.Quoted(t.value)
+	}
+	return columnNames[t.column] + t.relation + value
 }
 
 func (t term) isVariable() bool { return strings.HasPrefix(t.value, "$") }
 
-// holds reports whether a cell has the term's relation to value. A constant that ends in * is a
-// prefix. One such as coins=9 also matches a word of the cell, which finds a column of a SQL row.
-func (t term) holds(cell, value string) bool {
+// holds reports whether the term's column of an event has the term's relation to value. The column statement equals
+// both the keyword of an operation and that of its statement.
+func (t term) holds(e *event, value string) bool {
+	cell := e.cells[t.column]
 	if t.relation == "after" || t.relation == "before" {
 		at, _ := strconv.Atoi(cell)
 		other, err := strconv.Atoi(value)
@@ -52,20 +67,32 @@ func (t term) holds(cell, value string) bool {
 		}
 		return err == nil && at < other
 	}
+	isEqual := t.equals(cell, value)
+	if t.column == colStatement && e.keyword != "" {
+		isEqual = isEqual || t.equals(e.keyword, value)
+	}
+	if t.text != nil && e.cells[colOp] == "statement" {
+		isEqual = isEqual || t.text.matches(cell)
+	}
+	return isEqual != (t.relation == "!=")
+}
+
+// equals reports whether a cell matches value. A constant that ends in * is a prefix. One such as coins=9 also matches
+// a word of the cell, which finds a column of a SQL row.
+func (t term) equals(cell, value string) bool {
+	switch {
+	case t.isVariable():
+		return cell == value
 	// A kind of message is in capitals, so a constant with other letters is a name such as AppendEntries.
-	if t.column == colMessage && value != strings.ToUpper(value) && !t.isVariable() {
+	case t.column == colMessage && value != strings.ToUpper(value):
 		cell = protocol.MessageName(cell)
+	case slices.Contains(nodeColumns, columnNames[t.column]):
+		cell, value = strings.ToLower(cell), strings.ToLower(value)
 	}
-	isEqual := cell == value
-	if prefix, isPrefix := strings.CutSuffix(t.value, "*"); isPrefix {
-		isEqual = strings.HasPrefix(cell, prefix)
-	} else if strings.Contains(t.value, "=") {
-		isEqual = isEqual || slices.Contains(strings.Fields(cell), value)
+	if prefix, isPrefix := strings.CutSuffix(value, "*"); isPrefix {
+		return strings.HasPrefix(cell, prefix)
 	}
-	if t.relation == "!=" {
-		return !isEqual
-	}
-	return isEqual
+	return cell == value || (strings.Contains(value, "=") && slices.Contains(strings.Fields(cell), value))
 }
 
 // asksForMessages reports whether the term can only be meant for a message. An alternative without such a term
@@ -100,7 +127,7 @@ func parsePattern(kind string, expect lang.Expect, bound map[string]bool) (patte
 		var terms []term
 		for _, pair := range pairs {
 			name, isUnequal := strings.CutSuffix(strings.ToLower(pair.Key), "!")
-			t := term{slices.Index(columnNames[:], name), "=", pair.Value}
+			t := term{column: slices.Index(columnNames[:], name), relation: "=", value: pair.Value}
 			if isUnequal {
 				t.relation = "!="
 			} else if name == "after" || name == "before" {
@@ -124,32 +151,65 @@ func parsePattern(kind string, expect lang.Expect, bound map[string]bool) (patte
 			}
 			terms = append(terms, t)
 		}
-		if kind != kindNoRow {
-			if err := checkVocabulary(terms); err != nil {
-				return p, err
-			}
-		}
 		p.alternatives = append(p.alternatives, terms)
 	}
 	return p, nil
 }
 
-// nodeColumns names the columns of an event that hold a node.
-var nodeColumns = []string{"node", "from", "to"}
+// spell spells the pattern's constants as the events have them, in place. It returns an error if some alternative can
+// match no event.
+func (p pattern) spell() (err error) {
+	for i, terms := range p.alternatives {
+		var problem error
+		p.alternatives[i], problem = spellTerms(terms)
+		err = cmp.Or(err, problem)
+	}
+	return err
+}
 
-// forNodes returns the pattern with its nodes in the case of their chosen names.
+var (
+	// quotedOrComment matches the parts of a line in which a bar is no mistake.
+	quotedOrComment = lazy.Regexp(`"(?:\\.|[^"\\])*"|'[^']*'|[\s;](?:#|--).*`)
+	pairWithBar     = lazy.Regexp(`([^\s=]+)=(\S*\|\S*)`)
+)
+
+// checkBars refuses a bar in an unquoted value of a line. Its author has almost always meant alternatives.
+func checkBars(line string) error {
+	m := pairWithBar().FindStringSubmatch(quotedOrComment().ReplaceAllString(line, " "))
+	if m == nil {
+		return nil
+	}
+	column, value := m[1], m[2]
+	var alternatives []string
+	for word := range strings.FieldsFuncSeq(value, func(r rune) bool { return r == '|' }) {
+		if !strings.Contains(word, "=") {
+			word = column + "=" + word
+		}
+		alternatives = append(alternatives, word)
+	}
+	for len(alternatives) < 2 {
+		alternatives = append(alternatives, column+"=other")
+	}
+	return fmt.Errorf("%s is one value: write each alternative in full, with spaces, as in %s. For a value with a bar, write %s=%s",
+		lang.Escape(m[0]), lang.Escape(strings.Join(alternatives, " | ")), lang.Escape(column), kvtext.Quoted(value))
+}
+
+// nodeColumns names the columns of an event that can hold a node.
+var nodeColumns = []string{"node", "from", "to", "by"}
+
+// forNodes returns the pattern for a cluster whose nodes have the given names, which the text of a statement can have.
 func (p pattern) forNodes(names nodename.Table) pattern {
-	respelled := pattern{isNegated: p.isNegated}
+	named := pattern{isNegated: p.isNegated}
 	for _, terms := range p.alternatives {
 		terms = slices.Clone(terms)
 		for i, t := range terms {
-			if slices.Contains(nodeColumns, columnNames[t.column]) {
-				terms[i].value = result.RespellNodes(t.value, names)
+			if t.column == colValue && !t.isVariable() {
+				terms[i].text = new(newStatementText(t.value, names))
 			}
 		}
-		respelled.alternatives = append(respelled.alternatives, terms)
+		named.alternatives = append(named.alternatives, terms)
 	}
-	return respelled
+	return named
 }
 
 // checkNodes returns why an expectation of a rubric could never match, or "". columns are those that are
@@ -191,7 +251,7 @@ func (q *query) add(p pattern, events []*event) (failure string) {
 			if isMessage != seesMessages || isRaftOp(e.cells[colOp]) != seesRaftEvents {
 				continue
 			}
-			fails := func(t term) bool { return !t.isVariable() && !t.holds(e.cells[t.column], t.value) }
+			fails := func(t term) bool { return !t.isVariable() && !t.holds(e, t.value) }
 			if !slices.ContainsFunc(terms, fails) {
 				g.matches = append(g.matches, match{e, terms})
 			}
@@ -249,7 +309,7 @@ func (q *query) bind(m match) (added []string, fits bool) {
 		value, isBound := q.values[t.value]
 		switch {
 		case !t.isVariable():
-		case isBound && t.holds(cell, value):
+		case isBound && t.holds(m.event, value):
 		case !isBound && q.canBind(t, cell):
 			q.values[t.value], added = cell, append(added, t.value)
 		default:
@@ -278,29 +338,4 @@ func (q *query) isTaken(value string) bool {
 		}
 	}
 	return false
-}
-
-// findRow applies a NO ROW to the result last, and returns why it does not hold, or "".
-func findRow(expect lang.Expect, last *result.Result) (failure string) {
-	if last.Rows == nil {
-		return last.Statement + " returned no table"
-	}
-	columns := last.Rows.Columns
-	for _, alternative := range expect.Alternatives {
-		rows := slices.Clone(last.Rows.Rows)
-		for _, pair := range alternative.(lang.ExpectPairs) { // parsePattern has checked the type
-			name, isUnequal := strings.CutSuffix(strings.ToLower(pair.Key), "!")
-			if !slices.ContainsFunc(columns, func(c result.Column) bool { return c.Name == name }) {
-				return last.Statement + " has no column " + name
-			}
-			rows = slices.DeleteFunc(rows, func(row []result.Cell) bool {
-				one := result.Result{Rows: &result.Table{Columns: columns, Rows: [][]result.Cell{row}}, Names: last.Names}
-				return one.Fits(lang.ExpectPairs{{Key: name, Value: pair.Value}}) == isUnequal
-			})
-		}
-		if len(rows) > 0 {
-			return last.Statement + " has such a row"
-		}
-	}
-	return ""
 }

@@ -1,6 +1,7 @@
 package grade
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -56,7 +57,7 @@ func (r *Rubric) submissionName() string {
 func (r *Rubric) Open(config session.Config) (sess *session.Sessions, err error) {
 	promptConfig := config
 	promptConfig.Tooling.RubricFile = r.File
-	if sess, err = r.runSetup(promptConfig, nil); err != nil {
+	if sess, err = r.runSetup(promptConfig, 0, nil); err != nil {
 		return nil, err
 	}
 	sess.SetPolicy(session.Prompt)
@@ -70,14 +71,23 @@ func (r *Rubric) Open(config session.Config) (sess *session.Sessions, err error)
 func (r *Rubric) forPrompt(config session.Config) *exercise.Exercise {
 	// The tasks run on a cluster that has no terminal.
 	config.Screen, config.Pause, config.Sourced, config.Progress = false, nil, nil, nil
+	// sourceNote is the note on the latest saved answer that SOURCE has run. The script that SCORE grades has today's set-up.
+	var sourceNote string
 	return &exercise.Exercise{
 		Name: r.File, Setup: r.setup,
-		Assignment:   strings.Join(append(r.Assignment(), "", Instructions(r)), "\n"),
-		WithoutSetup: func(script []byte) []byte { return r.withoutSetup(config, script) },
+		Assignment: strings.Join(append(r.Assignment(), "", Instructions(r)), "\n"),
+		WithoutSetup: func(script []byte) (rest []byte, note string) {
+			rest, note = r.withoutSetup(config, script)
+			sourceNote = cmp.Or(note, sourceNote)
+			return rest, note
+		},
 		Grade: func(script []byte) (*result.Table, string, error) {
 			res, _, err := r.grade(config, "SCORE", script, session.ReadScript)
 			if err != nil {
 				return nil, "", err
+			}
+			if sourceNote != "" {
+				res.Notes = append(res.Notes, sourceNote)
 			}
 			r.showOnPage(&res)
 			tasks, remarks := r.scoreSheet(res)
@@ -91,6 +101,9 @@ func (r *Rubric) scoreSheet(res Result) (*result.Table, string) {
 	t := result.NewTable("score", "max", "task")
 	t.Columns[0].Kind, t.Columns[1].Kind = result.Decimal, result.Decimal
 	var remarks strings.Builder
+	for _, line := range r.remarks(&res) {
+		fmt.Fprintln(&remarks, line)
+	}
 	for i, task := range r.Tasks {
 		t.Add(formatPoints(r.earned(res, i)), formatPoints(task.Points), task.Name)
 		if !res.Tasks[i].Passed {
@@ -104,12 +117,25 @@ func (r *Rubric) scoreSheet(res Result) (*result.Table, string) {
 	return t, remarks.String()
 }
 
+// remarks returns a sentence for each warning about the rubric, and for each note of res, which may be nil.
+func (r *Rubric) remarks(res *Result) (lines []string) {
+	for _, warning := range r.warnings {
+		lines = append(lines, "Warning: this exercise has a mistake, which can change your points. Tell its author: "+warning)
+	}
+	if res != nil {
+		for _, note := range res.Notes {
+			lines = append(lines, "Note: "+note+".")
+		}
+	}
+	return lines
+}
+
 // preamble returns the comments of the set-up, and its statements, which it indents.
 func (r *Rubric) preamble() (comments, setup []string) {
 	for _, line := range splitLines(r.Source)[:r.markerLine-1] {
 		line = strings.TrimRight(line, " \t\r")
 		switch comment, isComment := strings.CutPrefix(line, "#"); {
-		case strings.HasPrefix(line, "#!"):
+		case strings.HasPrefix(line, "#!"), lang.IsRulesComment(line):
 		case isComment:
 			comments = append(comments, strings.TrimPrefix(comment, " "))
 		case line != "":

@@ -34,7 +34,7 @@ func TestRaftEvents(t *testing.T) {
 func TestMisspeltRaftEventsAreRefused(t *testing.T) {
 	for task, want := range map[string]string{
 		"NO EVENT op=vote.refuse":       "did you mean vote.refused?",
-		"NO EVENT op=entry.dis*":        "no event has the op",
+		"NO EVENT op=entry.dis*":        "no event has op=entry.dis*",
 		"NO EVENT message=AppendEntris": "did you mean AppendEntries?",
 	} {
 		_, err := ParseRubric("r.kv", []byte("# submission\n# task (1 point): t\n"+task))

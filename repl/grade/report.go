@@ -27,6 +27,7 @@ func (res Result) note() string {
 	if res.NumScripts > 1 {
 		notes = append(notes, res.bestOf())
 	}
+	notes = append(notes, res.Notes...)
 	if res.NumErrors > 0 {
 		notes = append(notes, phrase.Count(res.NumErrors, "error"))
 	} else if res.Reason != "" {
@@ -213,7 +214,7 @@ func (g gradescope) Row(res Result) string {
 		Tests    []test  `json:"tests"`
 	}{
 		File: lang.Escape(res.File), Score: res.Score, MaxScore: g.rubric.MaxScore(),
-		Output: res.Reason + strings.Join(res.errorLines(), "\n"),
+		Output: res.Reason + strings.Join(slices.Concat(res.Notes, res.errorLines()), "\n"),
 	}
 	if res.NumScripts > 1 {
 		object.Output = strings.TrimSpace(res.bestOf() + "\n" + object.Output)

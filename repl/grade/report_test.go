@@ -146,7 +146,7 @@ func TestRepeatedSetup(t *testing.T) {
 		"GET a\n" + cluster + "INCR a 1\nx: INCR b 1":                        0,
 	} {
 		got := 0
-		for _, line := range splitLines(r.variants(session.Config{}, []byte(text))[0]) {
+		for _, line := range splitLines(r.parseSubmission(session.Config{}, []byte(text)).variants()[0]) {
 			if line == "" {
 				got++
 			}

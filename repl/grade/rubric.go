@@ -38,6 +38,9 @@ type Rubric struct {
 	kinds    map[int]string  // the keyword of an EVENT, NO EVENT or NO ROW
 	patterns map[int]pattern // of an EVENT or NO EVENT
 
+	// warnings has the mistakes with which the rubric of an old link still opens.
+	warnings []string
+
 	// listsEvents makes each Result include the event log.
 	listsEvents bool
 	allowed     sharedFiles // by --allow
@@ -113,7 +116,7 @@ func ParseRubricFor(file string, src []byte, names nodename.Table) (*Rubric, err
 		if !slices.ContainsFunc(t.stmts, r.mayExpect) {
 			return nil, r.errorAt(t.line, "this task has no expectation: add one with =>")
 		}
-		if err := cmp.Or(r.checkVariables(t), r.readPatterns(&r.Tasks[i])); err != nil {
+		if err := cmp.Or(r.checkVariables(t), r.readPatterns(&r.Tasks[i]), r.spellRows(t)); err != nil {
 			return nil, err
 		}
 	}
@@ -121,6 +124,23 @@ func ParseRubricFor(file string, src []byte, names nodename.Table) (*Rubric, err
 		return nil, err
 	}
 	return r, nil
+}
+
+// lastUncheckedFormat is the last format of links whose rubrics were accepted with a line that cannot work.
+const lastUncheckedFormat = 7
+
+// refuse returns the error for a problem in a line, or nil for none. A student cannot correct the rubric of a link, so
+// in one that an earlier release has made, the problem is only a warning.
+func (r *Rubric) refuse(line int, problem error) error {
+	if problem == nil {
+		return nil
+	}
+	err := r.errorAt(line, "%v", problem)
+	if page := webpage.Current; page != nil && page.FormatOf(r.File) <= lastUncheckedFormat {
+		r.warnings = append(r.warnings, err.Error())
+		return nil
+	}
+	return err
 }
 
 // walk returns the statements that stmts can run. The web page does not look into sourced files, since a student
@@ -138,7 +158,7 @@ func (r *Rubric) walk(stmts ...lang.Statement) (all []lang.Statement) {
 
 // checkAllowed refuses a statement that would end the grading, or replace the student's run.
 func (r *Rubric) checkAllowed(outer lang.Statement) error {
-	for i, st := range r.walk(outer) {
+	for file, st := range lang.Walk(r.File, []lang.Statement{outer}, session.SourceLoader(readRubricFile)) {
 		_, isQuit := st.Node.(lang.Quit)
 		var problem string
 		switch {
@@ -151,10 +171,10 @@ func (r *Rubric) checkAllowed(outer lang.Statement) error {
 		default:
 			problem = "a rubric cannot run " + lang.Keyword(st.Node) + " after the submission"
 		}
-		if i > 0 {
-			problem += ", also not through " + lang.Keyword(outer.Node)
+		if file != r.File {
+			problem += fmt.Sprintf(", also not through SOURCE (%s:%d)", lang.Escape(file), st.Pos.Line)
 		}
-		return r.errorAt(outer.Pos.Line, "%s", problem)
+		return r.refuse(outer.Pos.Line, errors.New(problem))
 	}
 	return nil
 }
@@ -213,7 +233,9 @@ func (r *Rubric) checkNodes(stmts []lang.Statement) error {
 			columns = []string{"node"} // only a result shows which other columns hold nodes
 		}
 		if problem := checkNodes(expect, st.Names(), columns...); problem != "" {
-			return r.errorAt(st.Pos.Line, "%s", problem)
+			if err := r.refuse(st.Pos.Line, errors.New(problem)); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -264,7 +286,7 @@ func (r *Rubric) linesWithMigratedSetup() []string {
 
 // readPatterns parses the EVENT, NO EVENT and NO ROW lines of a task.
 func (r *Rubric) readPatterns(t *Task) error {
-	bound := map[string]bool{}
+	bound, lines := map[string]bool{}, splitLines(r.Source)
 	for i, st := range t.stmts {
 		line, kind := st.Pos.Line, r.kinds[st.Pos.Line]
 		if kind == "" {
@@ -278,8 +300,13 @@ func (r *Rubric) readPatterns(t *Task) error {
 		if err != nil {
 			return r.errorAt(line, "%v", err)
 		}
+		problem := checkBars(lines[line-1])
 		if kind != kindNoRow {
+			problem = cmp.Or(problem, p.spell())
 			r.patterns[line], t.hasPatterns = p, true
+		}
+		if err := r.refuse(line, problem); err != nil {
+			return err
 		}
 	}
 	return nil

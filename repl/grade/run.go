@@ -13,6 +13,7 @@ import (
 	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/lang/input"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/lang/trait"
 	"conclave/repl/session"
 	"conclave/util/text/phrase"
@@ -40,7 +41,9 @@ type Result struct {
 	// Ungraded reports that Reason is not the submission's fault.
 	Ungraded bool
 	// Limit names a limit that may have cost points, although the tasks have run, or is "".
-	Limit  string
+	Limit string
+	// Notes say how the rubric differs from the one with which the submission was saved.
+	Notes  []string
 	Events []string // the event log, if the Grader asks for it
 }
 
@@ -83,6 +86,7 @@ type attempt struct {
 	rubric   *Rubric
 	sess     *session.Sessions
 	readFile func(string) ([]byte, error) // the rubric's access to files, or the submission's
+	readOwn  func(string) ([]byte, error) // reads only the student's files
 	shared   sharedFiles
 	result   Result
 	log      *eventLog // nil unless the rubric needs it
@@ -108,26 +112,32 @@ func (r *Rubric) start(config session.Config) (a *attempt, err error) {
 		return errors.New("no file is written during grading")
 	}
 	if len(r.patterns) > 0 || r.listsEvents {
-		a.log = &eventLog{
-			txns:        map[string]*loggedTxn{},
-			hasMessages: r.hasEventTerm(term.asksForMessages), hasRaftEvents: r.hasEventTerm(term.namesRaftOp),
-		}
+		a.log = r.newEventLog()
 	}
 	config.Tooling.KeepsWholeHistory = true
-	a.sess, err = r.runSetup(config, a.log)
+	a.sess, err = r.runSetup(config, 0, a.log)
 	return a, err
 }
 
-// runSetup creates a cluster and runs the rubric's set-up, which must not fail. log may be nil.
-func (r *Rubric) runSetup(config session.Config, log *eventLog) (*session.Sessions, error) {
+// runSetup creates a cluster and runs the rubric's set-up, which must not fail. A format other than 0 gives its rules
+// to the statements that name none. log may be nil.
+func (r *Rubric) runSetup(config session.Config, format saveformat.Number, log *eventLog) (*session.Sessions, error) {
 	config.Policy = session.Stop
 	sess, err := session.New(config)
 	if err != nil {
 		return nil, err
 	}
+	sess.Tooling().SetDefaultFormat(format)
+	defer sess.Tooling().SetDefaultFormat(0)
+	if log != nil {
+		sess.Tooling().ObserveRowReads(log.noteRowRead)
+	}
 	sess.Tooling().SetExactReplay(true)
 	for _, st := range r.setup {
 		sess.Stream(st, session.Place{File: r.File}, func(r *session.Result) { log.record(sess, r) })
+	}
+	if sess.Quit() {
+		return nil, r.errorAt(r.markerLine, "the set-up has stopped before its end")
 	}
 	// Pending lists the errors that no EXPECT has matched, and with the code EXPECTATION the crash
 	// points that are set but have not fired. The latter are no failure: the submission may still
@@ -146,11 +156,13 @@ func (r *Rubric) runSetup(config session.Config, log *eventLog) (*session.Sessio
 // better grade with or without that copy counts. counted is the script that has earned the grade.
 func (r *Rubric) grade(config session.Config, file string, src []byte,
 	readFile func(string) ([]byte, error)) (best Result, counted []byte, err error) {
-	for _, script := range r.variants(config, textfile.Decode(src)) {
+	s := r.parseSubmission(config, textfile.Decode(src))
+	for _, script := range s.variants() {
 		a, err := r.start(config)
 		if err != nil {
 			return Result{}, nil, err
 		}
+		a.addNote(s.note)
 		res := a.grade(file, script, readFile)
 		hasFewerErrors := res.Score == best.Score && res.NumErrors < best.NumErrors
 		if counted == nil || res.Score > best.Score || hasFewerErrors {
@@ -166,7 +178,7 @@ func (r *Rubric) grade(config session.Config, file string, src []byte,
 // grade runs one variant of a submission, and then the tasks.
 func (a *attempt) grade(file string, src []byte, readFile func(string) ([]byte, error)) Result {
 	a.result.File = file
-	a.readFile = a.shared.after(readFile)
+	a.readOwn, a.readFile = readFile, a.shared.after(readFile)
 	options := session.SandboxOptions{KeepsInvariants: a.rubric.asksForInvariant()}
 	a.log.beginSubmission(a.sess)
 	late := a.sess.Tooling().Sandbox(options, func() {
@@ -295,6 +307,7 @@ func (a *attempt) runLine(stmts []lang.Statement) {
 // result.
 func (a *attempt) trackError(r *session.Result) {
 	a.log.record(a.sess, r)
+	a.noteChangedFile(r)
 	_, isExpectation := r.Stmt.(lang.Expect)
 	last, hasFailed := a.lastError[r.Session]
 	switch {
@@ -323,6 +336,8 @@ func (a *attempt) addError(line int, code, message string) {
 	a.errors = append(a.errors, lineError{code: code, text: text})
 }
 
+const taskNotRun = "the rubric has stopped before the end of this task."
+
 // runTask runs all statements of a task. It fails if an expectation does not hold. Its errors are
 // judged after the last task, since the next task may begin with their expectation.
 func (a *attempt) runTask(t Task) TaskResult {
@@ -349,7 +364,12 @@ func (a *attempt) runTask(t Task) TaskResult {
 			}
 			continue
 		}
-		for _, result := range a.runRubricStatement(st) {
+		results := a.runRubricStatement(st)
+		isCutShort := a.sess.Quit() || (isExpect(st) && len(results) == 0)
+		if isCutShort && outcome.Passed { // the student has made no mistake, so no hint applies
+			outcome = TaskResult{Output: taskNotRun, Cause: clip(fmt.Sprintf("%s:%d: %s", a.rubric.File, st.Pos.Line, taskNotRun))}
+		}
+		for _, result := range results {
 			r := &result
 			if _, isExpectation := r.Stmt.(lang.Expect); isExpectation && r.Error != nil {
 				fail(r.Error.Message)
@@ -400,7 +420,7 @@ func (a *attempt) check(t Task, st lang.Statement, q *query, last *session.Resul
 			return failure
 		}
 		// The transaction must also be one that the task's events allow.
-		begins := []term{{colOp, "=", "begin"}, {colTxn, "=", variableIn(st)}}
+		begins := []term{{column: colOp, relation: "=", value: "begin"}, {column: colTxn, relation: "=", value: variableIn(st)}}
 		failure = q.add(pattern{alternatives: [][]term{begins}}, log.events)
 	}
 	if failure == "" {

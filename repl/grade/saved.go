@@ -6,9 +6,11 @@ import (
 	"strings"
 
 	"conclave/engine/operation"
+	"conclave/engine/protocol/nodename"
 	"conclave/repl/course/exercise"
 	"conclave/repl/lang"
 	"conclave/repl/lang/input"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/lang/trait"
 	"conclave/repl/session"
 	"conclave/util/text/textfile"
@@ -17,15 +19,15 @@ import (
 // The grader runs the set-up itself, but a submission can repeat it, so that the file also runs alone:
 //
 //	CLUSTER ...; the set-up      SAVE writes this first. It is always skipped. In an exercise, SAVE marks its end
-//	                             with exercise.SetupMark. Without that mark, it must equal the rubric's set-up.
+//	                             with exercise.SetupMark. Without that mark, it must equal the rubric's set-up,
+//	                             under today's rules or those of the file's format.
 //	[RESET;] the set-up          The student's own copy. It may also be meant as part of the answer, as
 //	                             INCR a 1 can be, so the submission is graded with and without it.
 //	the answer
 
-// variants returns src, migrated, without the set-up that SAVE has written. If the student's copy of the set-up
-// follows, it returns a second script that also lacks this copy. Both keep the line numbers of src.
-func (r *Rubric) variants(config session.Config, src []byte) [][]byte {
-	s := r.parseSubmission(config, src)
+// variants returns the script, migrated, without the set-up that SAVE has written. If the student's copy of the set-up
+// follows, it returns a second script that also lacks this copy. Both keep their line numbers.
+func (s parsedSubmission) variants() [][]byte {
 	variants := [][]byte{s.without(s.numSaved)}
 	if s.numCopied > 0 {
 		variants = append(variants, s.without(s.numSaved+s.numCopied))
@@ -33,17 +35,17 @@ func (r *Rubric) variants(config session.Config, src []byte) [][]byte {
 	return variants
 }
 
-// withoutSetup returns the variant of src that SOURCE runs during the exercise. A saved run continues as it was.
-// Of any other file, it is the variant that the grader would count.
-func (r *Rubric) withoutSetup(config session.Config, src []byte) []byte {
+// withoutSetup returns the variant of src that SOURCE runs during the exercise, and its parsedSubmission.note. A saved
+// run continues as it was. Of any other file, it is the variant that the grader would count.
+func (r *Rubric) withoutSetup(config session.Config, src []byte) (script []byte, note string) {
 	s := r.parseSubmission(config, textfile.Decode(src))
 	isSavedRun := s.hasMark || s.numSaved > 0
 	if !isSavedRun && s.numCopied > 0 {
 		if _, counted, err := r.grade(config, "SOURCE", src, session.ReadScript); err == nil {
-			return counted
+			return counted, s.note
 		}
 	}
-	return s.without(s.numSaved)
+	return s.without(s.numSaved), s.note
 }
 
 // parsedSubmission is a submission up to its first syntax error.
@@ -54,32 +56,34 @@ type parsedSubmission struct {
 	hasMark bool
 	// The first numSaved statements are the set-up that SAVE has written, and the next numCopied the student's copy.
 	numSaved, numCopied int
+	// note says how the set-up that SAVE has written differs from the rubric's, or is "".
+	note string
 }
 
 func (r *Rubric) parseSubmission(config session.Config, src []byte) parsedSubmission {
 	s := parsedSubmission{lines: strings.Split(lang.Migrate(string(src)), "\n")}
+	above := exercise.SetupLines(s.lines)
 	s.hasMark = exercise.BlankSetup(s.lines)
-	var stmts []lang.Statement
-	var reader input.Reader
-	reader.SetNames(cmp.Or(r.Tasks[0].stmts[0].Names(), config.Names))
-	for unit := range reader.Read(s.lines) {
-		if unit.FirstError() != nil {
-			break
-		}
-		if len(unit.Stmts) > 0 {
-			unit.Stmts = slices.Clone(unit.Stmts) // the reader reuses them
-			s.units = append(s.units, unit)
-			stmts = append(stmts, unit.Stmts...)
-		}
-	}
+	s.units = readUnits(s.lines, cmp.Or(r.Tasks[0].stmts[0].Names(), config.Names))
+	stmts := statementsOf(s.units)
 	setups := [][]lang.Statement{r.setup}
 	startsWithCluster := len(stmts) > 0 && isCluster(stmts[0])
 	if s.hasMark || startsWithCluster {
-		setups = [][]lang.Statement{r.savedSetup(config), r.setup}
+		setups = [][]lang.Statement{r.savedSetup(config, 0), r.setup}
+	}
+	if s.hasMark {
+		s.note = r.compareMarkedSetup(config, statementsOf(readUnits(above, "")), setups)
 	}
 	if startsWithCluster {
 		for _, setup := range setups {
 			s.numSaved = cmp.Or(s.numSaved, countRepeated(stmts, setup, isIncidental))
+		}
+	}
+	mayBeOfOldSetup := startsWithCluster && !s.hasMark && s.numSaved == 0 && stmts[0].IsSaved
+	if mayBeOfOldSetup {
+		format := stmts[0].Format
+		if s.numSaved = countRepeated(stmts, r.savedSetup(config, format), isIncidental); s.numSaved > 0 {
+			s.note = noteOnFormat(format)
 		}
 	}
 	isOptional := func(st lang.Statement) bool {
@@ -88,7 +92,34 @@ func (r *Rubric) parseSubmission(config session.Config, src []byte) parsedSubmis
 	for _, setup := range setups {
 		s.numCopied = cmp.Or(s.numCopied, countRepeated(stmts[s.numSaved:], setup, isOptional))
 	}
+	hasSetup := slices.ContainsFunc(r.setup, func(st lang.Statement) bool { return !isIncidental(st) })
+	if mayBeOfOldSetup && hasSetup && s.numSaved+s.numCopied == 0 {
+		s.note = noteOnUnknownSetup
+	}
 	return s
+}
+
+// readUnits returns the units of lines that have statements, up to the first syntax error.
+func readUnits(lines []string, names nodename.Table) (units []input.Unit) {
+	var reader input.Reader
+	reader.SetNames(names)
+	for unit := range reader.Read(lines) {
+		if unit.FirstError() != nil {
+			break
+		}
+		if len(unit.Stmts) > 0 {
+			unit.Stmts = slices.Clone(unit.Stmts) // the reader reuses them
+			units = append(units, unit)
+		}
+	}
+	return units
+}
+
+func statementsOf(units []input.Unit) (stmts []lang.Statement) {
+	for _, unit := range units {
+		stmts = append(stmts, unit.Stmts...)
+	}
+	return stmts
 }
 
 // without returns the script without its first n statements. A SET among them runs again, since it may be the
@@ -126,14 +157,14 @@ func withSession(st lang.Statement) string {
 	return st.Session + ": " + text
 }
 
-// savedSetup returns the script that SAVE writes right after the set-up, or nil if it cannot.
-func (r *Rubric) savedSetup(config session.Config) (stmts []lang.Statement) {
+// savedSetup returns the script that SAVE writes right after the set-up, or nil if it cannot. format is as in runSetup.
+func (r *Rubric) savedSetup(config session.Config, format saveformat.Number) (stmts []lang.Statement) {
 	config.ReadFile = readRubricFile
 	config.WriteFile = func(path string, text []byte) error {
 		stmts, _ = lang.ParseFile(path, text) // the script is the last file that SAVE writes
 		return nil
 	}
-	if sess, err := r.runSetup(config, nil); err == nil {
+	if sess, err := r.runSetup(config, format, nil); err == nil {
 		sess.SetPolicy(session.Prompt)
 		sess.Execute(lang.Statement{Node: lang.Save{File: "set-up.kv"}}, session.Place{File: r.File})
 	}

@@ -35,15 +35,23 @@ func (s sharedFiles) after(readOwn func(string) ([]byte, error)) func(string) ([
 		if err == nil {
 			return src, nil
 		}
-		i := slices.IndexFunc(s, func(file string) bool { return absolute(file) == absolute(path) })
-		if i < 0 {
-			i = slices.IndexFunc(s, func(file string) bool { return filepath.Base(file) == filepath.Base(path) })
+		if file := s.find(path); file != "" {
+			return readRubricFile(file)
 		}
-		if i < 0 {
-			return nil, err
-		}
-		return readRubricFile(s[i])
+		return nil, err
 	}
+}
+
+// find returns the shared file that a submission calls path, or "".
+func (s sharedFiles) find(path string) string {
+	i := slices.IndexFunc(s, func(file string) bool { return absolute(file) == absolute(path) })
+	if i < 0 {
+		i = slices.IndexFunc(s, func(file string) bool { return filepath.Base(file) == filepath.Base(path) })
+	}
+	if i < 0 {
+		return ""
+	}
+	return s[i]
 }
 
 // absolute returns the clean absolute form of path. Without a current folder, it only cleans it.

@@ -1,13 +1,13 @@
 package grade
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"conclave/repl/lang"
-	"conclave/util/text/lazy"
 )
 
 // CheckSavable returns an error if an EVENT needs a statement that SAVE does not write, such as SOURCE. The web
@@ -23,27 +23,32 @@ func (r *Rubric) CheckSavable() error {
 	return nil
 }
 
-// importWithOption matches the text of an IMPORT that goes on after its file and its table. No option begins with I.
-var importWithOption = lazy.Regexp(`^IMPORT (?:"(?:\\.|[^"\\])*"|[^ "]+) (?:INTO (?:"[^"]*"|[^ "]+) |[^I])`)
-
 // describeUnsaved names what the terms require and SAVE does not write, or returns "".
 func describeUnsaved(terms []term) string {
 	keyword, text := requiredValue(terms, colStatement), ""
 	if keyword == "IMPORT" || requiredValue(terms, colOp) == "statement" {
 		text = requiredValue(terms, colValue)
 	}
-	if importWithOption().MatchString(text) {
+	leading, _ := leadingStatement(strings.TrimSuffix(text, "*"), "")
+	if st, isImport := leading.(lang.Import); isImport && !matchesSavedImport(text, st) {
 		return "an option of IMPORT"
 	}
+	firstWord, _, _ := strings.Cut(strings.TrimSuffix(text, "*"), " ")
 	for _, row := range lang.Rows() {
 		_, isBack := row.Stmt.(lang.Back)
 		isUnsaved := isBack || row.Does.Has(lang.Unsaved)
-		isRequired := keyword == row.Word || strings.HasPrefix(strings.TrimSuffix(text, "*")+" ", row.Word+" ")
-		if isUnsaved && isRequired {
+		if isUnsaved && (keyword == row.Word || lang.KeywordOf(firstWord) == row.Word) {
 			return "the statement " + row.Word
 		}
 	}
 	return ""
+}
+
+// matchesSavedImport reports whether a constant that begins with st can match the event of an IMPORT that SAVE has written.
+func matchesSavedImport(constant string, st lang.Import) bool {
+	text := newStatementText(constant, "")
+	intoTable := lang.Import{File: st.File, Table: cmp.Or(st.Table, "t")}
+	return text.matches(importWithoutOptions(st)) || text.matches(importWithoutOptions(intoTable))
 }
 
 // requiredValue returns the value that the terms require of a column, or "".

@@ -36,6 +36,9 @@ func (r *Rubric) showOnPage(res *Result) {
 			e.Text = append(e.Text, line)
 		}
 	}
+	for _, line := range r.remarks(res) {
+		e.Text = append(e.Text, "", line)
+	}
 	for i, task := range r.Tasks {
 		c := webpage.Criterion{Name: task.Name, Points: task.Points}
 		if res != nil {

@@ -59,6 +59,12 @@ const rulesPrefix = "# Rules of format "
 // of the supported API.
 func RulesComment(format saveformat.Number) string { return fmt.Sprintf("%s%d.", rulesPrefix, format) }
 
+// IsRulesComment reports whether a line is a RulesComment. It is no part of the supported API.
+func IsRulesComment(line string) bool {
+	_, is := formatOfRules(line)
+	return is
+}
+
 // formatOfRules returns the format that line names, if it is a RulesComment.
 func formatOfRules(line string) (format int, isRulesComment bool) {
 	rest, hasPrefix := strings.CutPrefix(line, rulesPrefix)

@@ -8,6 +8,7 @@ import (
 	"conclave/engine/errcode"
 	"conclave/engine/protocol/nodename"
 	"conclave/repl/lang"
+	"conclave/repl/lang/saveformat"
 	"conclave/repl/session/internal/errs"
 	"conclave/repl/session/internal/settings"
 	"conclave/repl/session/internal/stmt"
@@ -87,6 +88,10 @@ type Config struct {
 
 	practice  *practice   // the latest start or end of an exercise, or nil
 	reviewSet SetReviewer // nil except on a server
+
+	// observeRowRead is nil, and defaultFormat is 0, except in the grader (grading.go).
+	observeRowRead func(RowRead)
+	defaultFormat  saveformat.Number
 }
 
 // defaultTopology returns the topology of a CLUSTER without arguments.

@@ -57,10 +57,12 @@ func (s *Sessions) setupEntries() int {
 }
 
 // withoutSetup returns the part of a script that SOURCE runs. In an exercise or a submission the set-up has run
-// already, so a saved answer continues from there.
-func (s *Sessions) withoutSetup(src []byte) []byte {
+// already, so a saved answer continues from there. call is the SOURCE.
+func (s *Sessions) withoutSetup(call *callState, src []byte) []byte {
 	if p := s.practiceAt(-1); p != nil {
-		return p.WithoutSetup(src)
+		rest, note := p.WithoutSetup(src)
+		call.Note(note)
+		return rest
 	}
 	if s.script.sandboxed {
 		lines := strings.Split(lang.Migrate(string(textfile.Decode(src))), "\n")

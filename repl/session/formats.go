@@ -1,6 +1,8 @@
 package session
 
 import (
+	"cmp"
+
 	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/lang/saveformat"
@@ -13,7 +15,7 @@ import (
 
 // useFormatOf makes the rules of a statement apply.
 func (s *Sessions) useFormatOf(st *lang.Statement, at Place) {
-	format := st.Format
+	format := cmp.Or(st.Format, s.config.defaultFormat)
 	if format == 0 {
 		format = defaultFormat(st.Node, at)
 	}

@@ -99,7 +99,7 @@ func handleSource(s *Sessions, call *callState, st lang.Source) *Error {
 	if err != nil {
 		return unreadableFile(path, err)
 	}
-	statements, syntaxErrs := lang.ParseFileFor(path, s.withoutSetup(src), s.names())
+	statements, syntaxErrs := lang.ParseFileFor(path, s.withoutSetup(call, src), s.names())
 	if len(syntaxErrs) > 0 {
 		return parseError(syntaxErrs)
 	}

@@ -97,6 +97,9 @@ func (q *query) run(s *Sessions, call *callState) *Error {
 	q.Now = s.sqlNow()
 	q.Plans = s.plans
 	q.OwnsCluster = s.config.Tooling.OwnsCluster
+	if s.config.observeRowRead != nil {
+		q.Observer = q
+	}
 	if c.Txn == nil {
 		q.useAutocommit(c.txnOptions(s))
 	}

@@ -17,8 +17,9 @@ type Exercise struct {
 	Setup      []lang.Statement // runs on a new cluster
 	// Grade returns the points of a script that SAVE has written, and why its tasks fail.
 	Grade func(script []byte) (tasks *result.Table, remarks string, err error)
-	// WithoutSetup blanks the lines of such a script that repeat the set-up.
-	WithoutSetup func(script []byte) []byte
+	// WithoutSetup blanks the lines of such a script that repeat the set-up. note says how that set-up differs from
+	// the exercise's, or is "".
+	WithoutSetup func(script []byte) (rest []byte, note string)
 }
 
 // Entry describes a built-in exercise.

@@ -39,6 +39,8 @@ type Student struct {
 	Identity
 	Path     string     // the student's first file or folder
 	Attempts []*Attempt // at least one
+	// FolderFiles has the files that the student's script may read although they are in no attempt; see shareFolder.
+	FolderFiles []string
 }
 
 // Attempt is one upload of a student.

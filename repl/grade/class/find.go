@@ -47,12 +47,14 @@ type finder struct {
 	seen      map[string]bool     // by absolute path, since arguments can overlap
 	hasLayout bool                // false if the command line names each student's file
 	guesses   guesses             // the folders that could be either a section or a student's
+	wrappers  map[*entry]bool     // the folders with one script that are read as sections, because they are alone
 
 	hasSeveralArguments bool
 }
 
 func newFinder(o Options) *finder {
-	return &finder{reader: o.Reader, Options: o, byKey: map[string]*Student{}, seen: map[string]bool{}}
+	return &finder{reader: o.Reader, Options: o, byKey: map[string]*Student{}, seen: map[string]bool{},
+		wrappers: map[*entry]bool{}}
 }
 
 // Find returns the students in the given files, folders and archives, in lexical order within each.
@@ -154,7 +156,11 @@ func (f *finder) addClass(folder *entry) {
 		isAnswer := takesDocuments && f.isStudentDocument(e)
 		switch {
 		case sections[e]:
+			numBefore := len(f.students)
 			f.addClass(e)
+			if f.wrappers[e] {
+				shareFolder(e, f.students[numBefore:])
+			}
 		case reason != "" && !isAnswer:
 			for _, file := range e.leaves() {
 				f.skip(file.path, reason)
@@ -168,6 +174,27 @@ func (f *finder) addClass(folder *entry) {
 	added := slices.DeleteFunc(slices.Clone(f.students[first:]), func(s *Student) bool { return isDocument(s.Path) })
 	if len(added) == 1 && added[0].Layout == Plain {
 		added[0].Names = append(added[0].Names, plainLabel(folder).name)
+	}
+}
+
+// shareFolder lets the only script of a folder read its other files, because a folder that was taken for a wrapper may
+// be a student's. students are those that were found in it. A document counts as another student's answer.
+func shareFolder(folder *entry, students []*Student) {
+	var owners, others []*Student
+	for _, s := range students {
+		if isDocument(s.Path) {
+			others = append(others, s)
+		} else {
+			owners = append(owners, s)
+		}
+	}
+	if len(owners) != 1 {
+		return
+	}
+	for _, file := range folder.leaves() {
+		if file.err == nil && !slices.ContainsFunc(others, func(s *Student) bool { return s.Path == file.path }) {
+			owners[0].FolderFiles = append(owners[0].FolderFiles, file.path)
+		}
 	}
 }
 

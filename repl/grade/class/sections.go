@@ -136,7 +136,7 @@ func (f *finder) findSections(entries []*entry, rules []prefixRule, hasLooseScri
 		case f.isExport(e):
 			sections[e] = true
 		case !f.mayBeSection(e):
-			sections[e] = isWrapper
+			sections[e], f.wrappers[e] = isWrapper, isWrapper
 		case isWrapper || isHalfAmbiguous:
 			sections[e] = true
 			f.guesses.sections = append(f.guesses.sections, e.path)
