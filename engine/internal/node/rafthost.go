@@ -46,10 +46,6 @@ func (rh raftHost) HasHealthyDisk(n base.NodeID) bool {
 	return rh.node.world.Nodes[n].disk.Mode() == sim.DiskOK
 }
 
-func (rh raftHost) CommittedTerm(index uint64) (term uint64, isKnown bool) {
-	return rh.group.CommittedTerm(index)
-}
-
 func (rh raftHost) ElectionTimeout() base.Time {
 	w := rh.node.world
 	shortest := w.Shared.Settings.ElectionTimeout

@@ -127,6 +127,9 @@ func (n *Node) observeRecord(rec wal.Record, repair *base.Repair) {
 		if w.DecisionLog != nil {
 			w.DecisionLog.Add(n.ID, lsn, rec, nil)
 		}
+		if snapshot, is := rec.(*wal.Snapshot); is && repair != nil {
+			w.groups.lookup(snapshot.Range).TrimDiscarded(repair, snapshot)
+		}
 		if w.Recorder != nil {
 			w.Recorder.AddRareRecord(n.traceHeader(effect.Appended, rec.TxnID()), lsn, rec, repair)
 		}

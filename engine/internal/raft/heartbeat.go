@@ -43,9 +43,6 @@ type Network interface {
 	GroupChanged()
 	// ElectionTimeout returns a random duration between one and two times the `election` setting.
 	ElectionTimeout() base.Time
-	// CommittedTerm returns the term of the entry that the group has committed at an index. Only the
-	// trace depends on it.
-	CommittedTerm(index uint64) (term uint64, isKnown bool)
 }
 
 // TimerKind identifies the Raft timer. It differs from all timer kinds of package participant.

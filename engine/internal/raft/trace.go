@@ -36,22 +36,15 @@ func (r *Raft) repairByEntries(m *AppendEntries, first uint64) *base.Repair {
 	return r.newRepair(&m.Envelope, m.PrevLog.Index+uint64(len(m.Entries)), first)
 }
 
-// repairBySnapshot describes how m is about to change the log. A snapshot replaces every entry, but
-// only those that it does not contain count as discarded.
+// repairBySnapshot describes how m is about to change the log. A snapshot replaces every entry, and
+// the replica cannot tell which of them it contains, so all count as discarded. The host corrects
+// that (see replication.Group.TrimDiscarded).
 func (r *Raft) repairBySnapshot(m *InstallSnapshot, hasDiverged bool) *base.Repair {
-	s := m.Snapshot
-	isDiscarded := func(id EntryID) bool {
-		if id.Index >= s.Index {
-			return id != EntryID{s.Term, s.Index}
-		}
-		term, isKnown := r.net.CommittedTerm(id.Index)
-		return isKnown && term != id.Term
+	first := r.compacted.Index
+	if r.IsUninitialized() {
+		first = r.lastIndex() + 1
 	}
-	first := r.lastIndex() + 1
-	for !r.IsUninitialized() && first > r.compacted.Index && isDiscarded(r.entryID(first-1)) {
-		first--
-	}
-	repair := r.newRepair(&m.Envelope, s.Index, first)
+	repair := r.newRepair(&m.Envelope, m.Snapshot.Index, first)
 	repair.HasDiverged = hasDiverged
 	return repair
 }

@@ -153,10 +153,25 @@ func (g *Group) CanCommit(e *wal.RaftEntry) bool {
 	return e.Index > g.CommitIndex && e.Term >= g.Term()
 }
 
-// CommittedTerm is TermAt for an index that may not be committed, or may precede a restart of the
-// whole cluster.
-func (g *Group) CommittedTerm(index uint64) (term uint64, isKnown bool) {
-	return g.TermAt(index), g.restoredIndex <= index && index <= g.CommitIndex
+// TrimDiscarded removes the entries that a snapshot contains from those that its repair discards.
+// The snapshot has the group's committed entries. An entry whose committed term is not known,
+// because it precedes a restart of the whole cluster, counts as contained.
+func (g *Group) TrimDiscarded(repair *base.Repair, s *wal.Snapshot) {
+	isContained := func(index, term uint64) bool {
+		if index >= s.Index {
+			return index == s.Index && term == s.Term
+		}
+		isKnown := g.restoredIndex <= index && index <= g.CommitIndex
+		return !isKnown || term == g.TermAt(index)
+	}
+	// By Log Matching, the contained entries are a prefix.
+	for i, term := range slices.Backward(repair.DiscardedTerms) {
+		if index := repair.FirstDiscarded + uint64(i); isContained(index, term) {
+			repair.FirstDiscarded = index + 1
+			repair.DiscardedTerms = repair.DiscardedTerms[i+1:]
+			return
+		}
+	}
 }
 
 // TermAt returns the term of the committed entry at index.

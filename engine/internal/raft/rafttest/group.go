@@ -205,8 +205,6 @@ func (n *network) IsDropping(base.NodeID) bool   { return false }
 func (n *network) IsDroppingTo(base.NodeID) bool { return false }
 func (n *network) IsPaperRaft() bool             { return false }
 
-func (n *network) CommittedTerm(uint64) (uint64, bool) { return 0, false }
-
 func (n *network) HasHealthyDisk(id base.NodeID) bool { return !n.group.Node(id).diskFull }
 
 func (n *network) IsDown(id base.NodeID) bool {
