@@ -508,7 +508,9 @@ func (r *viewRun) checkReplica(v view.RaftReplica, want ReplicaView, limit int) 
 		}
 		isRecent := int(e.LSN)+32 > len(r.node(v.Node).log) && r.numEvents[TraceCheckpoint] == 0
 		if isRecent || entry.Action != "" {
-			r.expect("a replica's entries are in its log", entry, view.RaftEntry{Term: e.Payload.Term, Txn: e.Txn, Action: e.Raft})
+			r.expect("a replica's entries are in its log", entry, view.RaftEntry{
+				Term: e.Payload.Term, Txn: e.Txn, Action: e.Raft, IsNoOp: e.RecordType() == view.RecordNoOp,
+			})
 		}
 	}
 }

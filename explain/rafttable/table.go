@@ -271,8 +271,12 @@ var RoleTones = map[string]cells.Tone{
 // roleStaleLeader is the role of a leader that does not know yet that another has replaced it.
 const roleStaleLeader = "stale leader"
 
+func (t *Table) isStaleLeader(r *view.RaftReplica) bool {
+	return r.Role == view.RoleLeader && !slices.Contains(t.Leaders(), r.Node)
+}
+
 func (t *Table) roleOf(r *view.RaftReplica) string {
-	if r.Role == view.RoleLeader && !slices.Contains(t.Leaders(), r.Node) {
+	if t.isStaleLeader(r) {
 		return roleStaleLeader
 	}
 	return r.Role
@@ -282,11 +286,11 @@ func (t *Table) row(g grid, r *view.RaftReplica) Line {
 	l := Line{Node: r.Node, Changed: t.hasChanged(r)}
 	l.add(cells.Plain, r.Node)
 	l.padTo(g.node)
-	role, tone := t.roleOf(r), RoleTones[r.Role]
-	if role == roleStaleLeader {
+	tone := RoleTones[r.Role]
+	if t.isStaleLeader(r) {
 		tone = cells.Doubt
 	}
-	l.add(tone, fmt.Sprintf("%-*s", g.role, role))
+	l.add(tone, fmt.Sprintf("%-*s", g.role, t.roleOf(r)))
 	l.addTerm(r.Term, fmt.Sprint("term ", r.Term))
 	l.padTo(g.left)
 	addLog(&l, g, r)
@@ -462,9 +466,8 @@ func (t *Table) contents(g grid, width int) (l Line) {
 
 // hasContents reports whether a log has an entry that is known to be more than a no-op.
 func (t *Table) hasContents() bool {
-	const noOp = "no-op"
 	return slices.ContainsFunc(t.Replicas, func(r view.RaftReplica) bool {
-		return slices.ContainsFunc(r.Log, func(e view.RaftEntry) bool { return e.Action != "" && e.Action != noOp })
+		return slices.ContainsFunc(r.Log, func(e view.RaftEntry) bool { return e.Action != "" && !e.IsNoOp })
 	})
 }
 
