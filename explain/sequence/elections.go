@@ -25,16 +25,13 @@ const (
 	maxRangeEntries = 5 // distinct entries, apart from membership changes
 )
 
-// maxListedEntries is the number of entries that the note on a log names.
-const maxListedEntries = 4
-
 // OfRange returns the charts of a range's Raft group: one for each election, with the
 // log changes that follow it. The events before the first election get a chart only if they
 // include a lost or rejected AppendEntries, or a snapshot. Heartbeats are not drawn.
 func OfRange(trace []engine.TraceView, nodes []string, group string) []*Chart {
 	c := &rangeCollector{
 		group: group, nodes: nodes, names: txntrace.NamesOf(trace),
-		down: map[string]bool{}, appends: map[string][]*engine.TraceView{},
+		down: map[string]bool{},
 	}
 	c.startDraft()
 	for i := range trace {
@@ -52,14 +49,6 @@ type rangeCollector struct {
 	down   map[string]bool
 	charts []*Chart
 	draft  chartDraft
-
-	// appends has the events of the entries with which the log of each node ends, as far as the trace shows them.
-	appends map[string][]*engine.TraceView
-}
-
-// appendedEntry returns the Raft entry that an event appends.
-func appendedEntry(v *engine.TraceView) view.EntryID {
-	return view.EntryID{Index: v.EntryIndex(), Term: v.Term()}
 }
 
 func entryName(e view.EntryID) string { return fmt.Sprintf("#%d/%d", e.Index, e.Term) }
@@ -91,9 +80,6 @@ func (c *rangeCollector) handle(v *engine.TraceView) {
 	// A crash or a recovery is held back, so that it is drawn with the election that it causes.
 	case v.EventKind() == engine.TraceCrash, v.EventKind() == engine.TraceRecover:
 		c.draft.faults = append(c.draft.faults, Fault(v))
-	// A restarted node appends START after the last record that has survived, so later entries are gone.
-	case v.EventKind() == engine.TraceAppend && v.RecordType() == view.RecordStart:
-		c.truncateLog(v.Node, func(e *engine.TraceView) bool { return e.LSN >= v.LSN })
 	case v.Range == c.group && v.EventKind() == engine.TraceAppend:
 		c.onRecord(v)
 	case v.Range == c.group && v.Message != 0 && protocol.IsRaft(v.MessageType()):
@@ -176,7 +162,6 @@ func (c *rangeCollector) onRecord(v *engine.TraceView) {
 	}
 	switch {
 	case v.RecordType() == recordSnapshot:
-		delete(c.appends, v.Node)
 		c.draft.isWorthDrawing = true
 		c.mark(v, Note, Neutral, "installs the snapshot", "snapshot")
 	case v.EntryIndex() != 0:
@@ -188,22 +173,11 @@ func (c *rangeCollector) onRecord(v *engine.TraceView) {
 
 // onEntry adds an appended entry as #index/term.
 func (c *rangeCollector) onEntry(v *engine.TraceView) {
-	e := appendedEntry(v)
-	c.truncateLog(v.Node, func(old *engine.TraceView) bool { return old.EntryIndex() >= e.Index })
-	c.appends[v.Node] = append(c.appends[v.Node], v)
+	e := view.EntryID{Index: v.EntryIndex(), Term: v.Term()}
 	if v.RecordType() != recordMembers {
 		c.draft.entries[e] = true
 	}
 	c.mark(v, Note, Neutral, "+ "+entryName(e)+" "+phrase.Cut(kvtext.Escape(v.Raft), 36), "+ "+entryName(e))
-}
-
-// truncateLog removes entries from the end of a node's log for as long as isGone holds.
-func (c *rangeCollector) truncateLog(node string, isGone func(*engine.TraceView) bool) {
-	log := c.appends[node]
-	for len(log) > 0 && isGone(log[len(log)-1]) {
-		log = log[:len(log)-1]
-	}
-	c.appends[node] = log
 }
 
 func (c *rangeCollector) onMessage(v *engine.TraceView) {
@@ -278,22 +252,7 @@ func (c *rangeCollector) finishDraft() {
 	isReplica := nodesOf(slices.DeleteFunc(slices.Clone(chart.Events), func(e Event) bool { return e.IsFault() }))
 	chart.Events = slices.DeleteFunc(chart.Events, func(e Event) bool { return !isReplica[e.From] })
 	chart.addNodes(c.nodes, isReplica)
-	c.addNotes(chart)
-	c.charts = append(c.charts, chart)
-}
-
-// addNotes explains the notation, and names the last entries of each log.
-func (c *rangeCollector) addNotes(chart *Chart) {
 	chart.addNote("+ appends an entry, named #index/term. Heartbeats are not drawn.")
-	for _, node := range chart.Nodes {
-		log := c.appends[node]
-		var names []string
-		for _, v := range log[max(0, len(log)-maxListedEntries):] {
-			names = append(names, entryName(appendedEntry(v)))
-		}
-		if len(names) > 0 {
-			chart.addNote("The log of %s ends with %s.", node, strings.Join(names, " "))
-		}
-	}
-	chart.addOmitted(c.draft.omitted, "later event")
+	chart.addOmitted(d.omitted, "later event")
+	c.charts = append(c.charts, chart)
 }

@@ -17,7 +17,7 @@ func TestFigure8IsDrawn(t *testing.T) {
 	for _, want := range []string{
 		"election: n1 wins term 2", "election: n5 wins term 3", "pre-candidate", "RequestVote",
 		"+ #2/3 no-op", "election: n1 wins term 4", "rejected", "election: n5 wins term 5",
-		"#2/2 overwritten", "The log of n3 ends with #2/3 #3/5.",
+		"#2/2 overwritten", "+ #3/5 no-op",
 	} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, want); !found {
