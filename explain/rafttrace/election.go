@@ -39,6 +39,11 @@ func (e *Election) Winners() (nodes []string) {
 	return nodes
 }
 
+// SinceLastWin returns the events from the last Win on, or all if there is none.
+func (e *Election) SinceLastWin() []Event {
+	return e.Events[max(lastIndex(e.Events, func(*Win) bool { return true }), 0):]
+}
+
 // Read returns the last election of a group from a trace. It keeps the latest rounds of campaigns before the win, and
 // the latest after it. If one of Raft's properties is violated, it begins at the term that has caused that.
 func Read(trace []engine.TraceView, g *view.Raft) *Election {

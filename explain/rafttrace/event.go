@@ -36,6 +36,11 @@ type StepDown struct {
 	// Peer is the replica whose message has made Node step down, if any, and PeerTerm is its term.
 	Peer     string
 	PeerTerm uint64
+	// Disruptor is the replica that has raised the term without a PreVote, although Node had a majority without it
+	// (a disruptive server, in Ongaro's thesis §9.6). It is "" if Node has stepped down for any other reason.
+	Disruptor string
+	// HasReturned means that Disruptor was cut off from Node when it raised the term, and is so no longer.
+	HasReturned bool
 }
 
 // Campaign is Node's request for votes in Term.
@@ -51,7 +56,15 @@ type Campaign struct {
 	// Votes has the answers so far.
 	Votes  []*Vote
 	HasWon bool
+	// Unreached has the voters to which its request was lost.
+	Unreached []string
+	// LaterTerm is the term of which Node has learned while it was a candidate, which ends a campaign, or 0.
+	LaterTerm uint64
 
+	// network is that of the campaign's beginning.
+	network network
+	// hasHadPreVote means that Node has asked for pre-votes.
+	hasHadPreVote bool
 	// end is the Win of the campaign, or else the next Campaign of Node. It is nil if there is neither.
 	end Event
 	// hasCrashed means that Node has crashed since the campaign began, so no further answer counts.
@@ -82,6 +95,8 @@ const (
 	Arrived
 	// Late is a granted vote that has arrived at a later time than its candidate has won, or campaigned again.
 	Late
+	// Outdated is a granted vote that has arrived after its candidate has learned of Campaign.LaterTerm.
+	Outdated
 )
 
 // Win is the election of Node as leader of Term.

@@ -17,7 +17,10 @@ type reader struct {
 	events   []Event
 	replicas map[string]*replica
 	// votes maps the number of a message that carries a vote to that vote.
-	votes      map[uint64]*Vote
+	votes map[uint64]*Vote
+	// requests maps the number of a request for a vote or a pre-vote to its campaign.
+	requests   map[uint64]*Campaign
+	network    network
 	numAppends int
 }
 
@@ -32,7 +35,7 @@ type replica struct {
 
 // readAll returns the events of all elections in a trace.
 func readAll(trace []engine.TraceView, g *view.Raft) []Event {
-	r := &reader{group: g, replicas: map[string]*replica{}, votes: map[uint64]*Vote{}}
+	r := &reader{group: g, replicas: map[string]*replica{}, votes: map[uint64]*Vote{}, requests: map[uint64]*Campaign{}}
 	for i := range trace {
 		v := &trace[i]
 		switch {
@@ -82,6 +85,7 @@ func (r *reader) readFault(v *engine.TraceView) {
 	default:
 		return
 	}
+	r.network = r.network.after(v)
 	r.add(&Fault{Header: headerOf(v), NumAppends: r.numAppends})
 }
 
@@ -109,7 +113,9 @@ func (r *reader) readRoleChange(v *engine.TraceView) {
 		r.add(&Serve{Header: h, Term: v.Term(), CommitIndex: v.EntryIndex()})
 	case engine.TraceStepsDown:
 		facts := &v.Payload.Raft
-		r.add(&StepDown{Header: h, Term: v.Term(), Reason: v.Reason(), Peer: facts.Peer, PeerTerm: facts.PeerTerm})
+		stepDown := &StepDown{Header: h, Term: v.Term(), Reason: v.Reason(), Peer: facts.Peer, PeerTerm: facts.PeerTerm}
+		r.findDisruptor(stepDown)
+		r.add(stepDown)
 	case engine.TraceOmission:
 		if rule, _ := safety.Lookup(v.Status()); rule.GuardsRaftLog() {
 			r.add(&Omission{Header: h, Rule: rule})
@@ -117,7 +123,30 @@ func (r *reader) readRoleChange(v *engine.TraceView) {
 	}
 }
 
+// findDisruptor sets the Disruptor of a step-down, if it has one.
+func (r *reader) findDisruptor(e *StepDown) {
+	if e.Reason != view.ReasonNewerTerm {
+		return
+	}
+	for _, self := range r.replicas {
+		if self.win != nil && self.win.Term > e.Term { // the leader was replaced already
+			return
+		}
+	}
+	i := lastIndex(r.events, func(c *Campaign) bool { return !c.IsPreVote && c.Term == e.PeerTerm })
+	if i < 0 {
+		return
+	}
+	c := r.events[i].(*Campaign)
+	wasWorking := c.network.hasMajorityWithout(r.group, e.Node, c.Node) && r.network.hasMajorityWithout(r.group, e.Node, c.Node)
+	if wasWorking && c.IsTimeout() && !c.hasHadPreVote {
+		e.Disruptor = c.Node
+		e.HasReturned = !c.network.connects(e.Node, c.Node) && r.network.connects(e.Node, c.Node)
+	}
+}
+
 func (r *reader) beginCampaign(c *Campaign) {
+	c.network = r.network
 	r.endCampaign(c)
 	r.replica(c.Node).campaign = c
 	r.add(c)
@@ -158,6 +187,8 @@ func (r *reader) readMessage(v *engine.TraceView) {
 		case view.MsgRequestVote, view.MsgPreVote:
 			if c := r.replica(v.Node).campaign; c != nil {
 				c.HasAsked = true
+				c.hasHadPreVote = c.hasHadPreVote || kind == view.MsgPreVote
+				r.requests[v.Message] = c
 			}
 		case view.MsgRequestVoteReply, view.MsgPreVoteReply:
 			r.readVote(v)
@@ -166,16 +197,31 @@ func (r *reader) readMessage(v *engine.TraceView) {
 		self := r.replica(v.Node)
 		self.transferredBy = v.Peer
 		self.campaign = nil
-	// Of a duplicated message, the first copy that arrives counts.
-	case vote == nil, vote.Fate == Arrived, vote.Fate == Late:
-	case isDelivery:
-		vote.Fate = Arrived
-		if end := vote.Campaign.end; vote.Refusal == "" && end != nil && end.Head().Source.Time < v.Time {
-			vote.Fate = Late
+	case v.EventKind() == engine.TraceLost && r.requests[v.Message] != nil:
+		if c := r.requests[v.Message]; c.IsPreVote == (kind == view.MsgPreVote) {
+			c.Unreached = append(c.Unreached, v.Peer)
 		}
+	// Of a duplicated message, the first copy that arrives counts.
+	case vote == nil, vote.Fate != InFlight && vote.Fate != Lost:
+	case isDelivery:
+		vote.Fate = vote.fateOnArrival(v.Time)
 	default:
 		vote.Fate = Lost
 	}
+}
+
+// fateOnArrival returns the fate of a vote that reaches its candidate now.
+func (vote *Vote) fateOnArrival(now int64) Fate {
+	c := vote.Campaign
+	switch {
+	case vote.Refusal != "":
+		return Arrived
+	case c.LaterTerm != 0:
+		return Outdated
+	case c.end != nil && c.end.Head().Source.Time < now:
+		return Late
+	}
+	return Arrived
 }
 
 // readVote reads the answer to a campaign. It replaces the voter's earlier answer to that campaign.
@@ -223,6 +269,12 @@ func (r *reader) readRecord(v *engine.TraceView) {
 		})
 	case v.RecordType() == view.RecordTerm && v.Payload.Node == v.Node:
 		r.readCandidacy(v)
+	case v.RecordType() == view.RecordTerm:
+		c := r.replica(v.Node).campaign
+		isCandidate := c != nil && !c.IsPreVote && c.end == nil && c.LaterTerm == 0
+		if isCandidate && v.Term() > c.Term {
+			c.LaterTerm = v.Term()
+		}
 	case v.RecordType() == view.RecordNoOp:
 		if win := r.replica(v.Node).win; win != nil && win.Term == v.Term() && win.NoOpIndex == 0 {
 			win.NoOpIndex = v.EntryIndex()
@@ -243,5 +295,6 @@ func (r *reader) readCandidacy(v *engine.TraceView) {
 	self.transferredBy = ""
 	self.campaign.Term = v.Term()
 	self.campaign.IsPreVote = false
+	self.campaign.Unreached = nil
 	r.dropVotes(self.campaign, func(*Vote) bool { return true })
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/safety"
 	"conclave/engine/view"
 	"conclave/explain/rafttrace"
 	"conclave/util/text/phrase"
@@ -19,21 +20,21 @@ import (
 func OfRange(c *engine.Cluster, g *view.Raft) *Account {
 	forecast := rafttrace.ForecastOf(c, g)
 	election := rafttrace.Read(c.Trace(0), g)
-	a := &Account{Rule: ruleOfRange(c.Tooling().Without(), g, forecast, election)}
+	missing := c.Tooling().Without()
+	a := &Account{Rule: ruleOfRange(missing, g, forecast, election)}
+	stale := describeStaleLeaders(g, missing)
 	var steps []string
 	switch {
 	case g.Leader != "":
 		a.Summary = summaryOfLeader(g, election)
-		steps = slices.Concat(describeElection(election.Events), describeViolations(g), describeLostQuorum(g, forecast))
+		steps = slices.Concat(describeElection(election.Events), describeViolations(g), stale, describeLostQuorum(g, forecast))
 	// The account of a violation begins at its cause.
 	case g.Violations != nil:
-		a.Summary = summaryWithoutLeader(g, forecast)
-		steps = slices.Concat(describeElection(election.Events), describeViolations(g), describeStaleLeaders(g),
-			DescribeCandidates(forecast))
+		a.Summary = summaryWithoutLeader(g, forecast, election)
+		steps = slices.Concat(describeElection(election.Events), describeViolations(g), stale, DescribeCandidates(forecast))
 	default:
-		a.Summary = summaryWithoutLeader(g, forecast)
+		a.Summary = summaryWithoutLeader(g, forecast, election)
 		steps = append(DescribeCandidates(forecast), describeGuaranteedEntries(forecast)...)
-		stale := describeStaleLeaders(g)
 		wordLimit := maxRangeWords - countNumberedWords(steps) - countWords(a.Summary+" "+a.Rule)
 		// The votes explain a stale leader, so they are then described at any length.
 		if stale != nil {
@@ -62,16 +63,21 @@ func describeViolations(g *view.Raft) (sentences []string) {
 	return sentences
 }
 
-func summaryWithoutLeader(g *view.Raft, f rafttrace.Forecast) string {
+func summaryWithoutLeader(g *view.Raft, f rafttrace.Forecast, election *rafttrace.Election) string {
 	need := fmt.Sprintf("a candidate needs %d of %d votes.", g.Quorum, g.Voters)
 	switch {
 	case !hasMajority(g, f):
 		return g.Range + " has no leader, because there is no majority: " + need
 	case isTooSlow(g, f):
 		return g.Range + " has no leader, because the delay of the votes exceeds the election timeout: " + need
+	case lostMessages(g, f, election) != nothingLost:
+		return fmt.Sprintf("%s has no leader, because the %s were lost: %s", g.Range, lostMessages(g, f, election), need)
 	case f.SplitVote != nil:
 		return fmt.Sprintf("%s has no leader, because of a split vote between %s in term %d: %s", g.Range,
 			phrase.And(f.SplitVote), g.Term, need)
+	}
+	if e := findDisruption(election.SinceLastWin()); e != nil {
+		return fmt.Sprintf("%s has no leader, because the higher term of %s has deposed %s: %s", g.Range, e.Disruptor, e.Node, need)
 	}
 	return g.Range + " has no leader, and " + need
 }
@@ -119,13 +125,25 @@ func describePastCampaigns(g *view.Raft, election *rafttrace.Election, wordLimit
 	return sentences
 }
 
-// describeStaleLeaders names the replicas that have the role of leader in a group without a current one.
-func describeStaleLeaders(g *view.Raft) (sentences []string) {
+// staleLeaders returns the replicas that have the role of leader, although a later term has been won.
+func staleLeaders(g *view.Raft) (stale []view.RaftReplica) {
 	for _, r := range g.Replicas {
-		if r.Role == view.RoleLeader {
-			sentences = append(sentences, fmt.Sprintf("%s is a stale leader of term %d: it has not learned of term %d",
-				r.Node, r.Term, g.ElectedTerm))
+		if r.Role == view.RoleLeader && (g.Leader == "" || r.Term < g.LeaderTerm()) {
+			stale = append(stale, r)
 		}
+	}
+	return stale
+}
+
+// describeStaleLeaders returns a sentence for each stale leader. missing is the rule of SET without.
+func describeStaleLeaders(g *view.Raft, missing safety.Rule) (sentences []string) {
+	for _, r := range staleLeaders(g) {
+		text := fmt.Sprintf("%s is a stale leader: it has not learned of term %d, so it still takes itself for the leader of term %d",
+			r.Node, g.ElectedTerm, r.Term)
+		if !missing.GuardsRaftLog() {
+			text += ". It can commit nothing new"
+		}
+		sentences = append(sentences, text)
 	}
 	return sentences
 }

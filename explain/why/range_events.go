@@ -71,11 +71,10 @@ func startsExchange(e rafttrace.Event) bool {
 
 // similarEvents returns the later events that share the sentence of e, because they differ only in their node.
 func similarEvents(e rafttrace.Event, later []rafttrace.Event) (similar []rafttrace.Event) {
-	anyNode := []string{e.Head().Node}
 	for _, next := range later {
-		canShare, canSkip := relate(e, next)
+		isSimilar, canSkip := relate(e, next)
 		switch {
-		case canShare && describeEvent(next, anyNode) == describeEvent(e, anyNode):
+		case isSimilar:
 			similar = append(similar, next)
 		case !canSkip:
 			return similar
@@ -84,25 +83,51 @@ func similarEvents(e rafttrace.Event, later []rafttrace.Event) (similar []rafttr
 	return similar
 }
 
-// relate reports whether a later event may share the sentence of e, and whether a still later one may if it does not.
-func relate(e, later rafttrace.Event) (canShare, canSkip bool) {
+// relate reports whether a later event shares the sentence of e, and whether a still later one may if it does not.
+func relate(e, later rafttrace.Event) (isSimilar, canSkip bool) {
 	switch e := e.(type) {
 	case *rafttrace.Vote:
-		_, isVote := later.(*rafttrace.Vote)
+		vote, isVote := later.(*rafttrace.Vote)
 		// A second vote in a term must stay after the sentence that announces it.
 		omission, isOmission := later.(*rafttrace.Omission)
-		return isVote, isVote || (isOmission && omission.Rule != safety.OneVote)
-	// Faults are simultaneous unless time has passed, or a replica has appended an entry.
+		return isVote && areSimilarVotes(e, vote), isVote || (isOmission && omission.Rule != safety.OneVote)
 	case *rafttrace.Fault:
 		fault, isFault := later.(*rafttrace.Fault)
-		return isFault && fault.Source.Time == e.Source.Time && fault.NumAppends == e.NumAppends, false
+		return isFault && areSimilarFaults(e, fault), false
 	case *rafttrace.Repair:
-		_, isRepair := later.(*rafttrace.Repair)
-		return isRepair, false
+		repair, isRepair := later.(*rafttrace.Repair)
+		return isRepair && areSimilarRepairs(e, repair), false
 	case *rafttrace.Omission:
-		return isUnforcedEntry(e), isUnforcedEntry(e) && !startsExchange(later)
+		return isUnforcedEntry(e) && isUnforcedEntry(later), isUnforcedEntry(e) && !startsExchange(later)
 	}
 	return false, false
+}
+
+func areSimilarVotes(a, b *rafttrace.Vote) bool {
+	if a.Campaign != b.Campaign || a.Refusal != b.Refusal || a.Fate != b.Fate {
+		return false
+	}
+	if a.VotedFor == a.Node || b.VotedFor == b.Node {
+		return a.VotedFor == a.Node && b.VotedFor == b.Node
+	}
+	return a.VotedFor == b.VotedFor
+}
+
+// areSimilarFaults reports whether two faults are of one kind, and simultaneous. They are not simultaneous if time has
+// passed, or a replica has appended an entry.
+func areSimilarFaults(a, b *rafttrace.Fault) bool {
+	x, y := a.Source, b.Source
+	isSimultaneous := x.Time == y.Time && a.NumAppends == b.NumAppends
+	hasSameEffect := x.Event == y.Event && x.Payload.Link == y.Payload.Link && x.Payload.Sides == y.Payload.Sides
+	return isSimultaneous && hasSameEffect
+}
+
+func areSimilarRepairs(a, b *rafttrace.Repair) bool {
+	if a.Leader != b.Leader || a.HasDiverged != b.HasDiverged || !slices.Equal(a.Discarded, b.Discarded) {
+		return false
+	}
+	// The sentence on a follower that has diverged leaves out what it has received.
+	return a.HasDiverged || (a.IsSnapshot == b.IsSnapshot && a.First == b.First && a.Last == b.Last)
 }
 
 // describeEvent words an event. nodes has its node, and those of its similar events.
@@ -111,11 +136,11 @@ func describeEvent(e rafttrace.Event, nodes []string) string {
 	case *rafttrace.Fault:
 		return describeGroupFault(e.Source, nodes)
 	case *rafttrace.StepDown:
-		return describeStepDown(e)
+		return describeStepDown(e) + describeDisruption(e)
 	case *rafttrace.Campaign:
-		return describeCampaign(e)
+		return describeCampaign(e) + describeLostRequests(e)
 	case *rafttrace.Vote:
-		return describeVote(e, nodes) + describeFate(e.Fate, len(nodes))
+		return describeVote(e, nodes) + describeFate(e, len(nodes))
 	case *rafttrace.Gap:
 		return phrase.Count(e.NumCampaigns, "earlier campaign is", "earlier campaigns are") + " left out"
 	case *rafttrace.Win:
@@ -173,6 +198,26 @@ func describeStepDown(e *rafttrace.StepDown) string {
 	return leader + " stepped down, because no majority answered it"
 }
 
+// describeDisruption returns the end of the sentence on a step-down, or "" if no replica has disrupted the leader.
+func describeDisruption(e *rafttrace.StepDown) string {
+	switch {
+	case e.Disruptor == "":
+		return ""
+	case e.HasReturned:
+		return ": " + e.Disruptor + " had returned with a higher term, and so deposed a working leader"
+	}
+	return ": the higher term of " + e.Disruptor + " deposed a working leader"
+}
+
+// describeLostRequests returns the end of the sentence on a campaign, or "" if it has won, or lost no request.
+func describeLostRequests(e *rafttrace.Campaign) string {
+	if e.HasWon || e.Unreached == nil {
+		return ""
+	}
+	n := len(e.Unreached)
+	return fmt.Sprintf(", but the %s to %s %s lost", phrase.Form(n, "request"), phrase.And(e.Unreached), phrase.Form(n, "was", "were"))
+}
+
 func describeCampaign(e *rafttrace.Campaign) string {
 	request := fmt.Sprintf("asked for votes in term %d", e.Term)
 	switch {
@@ -211,9 +256,12 @@ func describeVote(e *rafttrace.Vote, voters []string) string {
 	return refusal + ", having voted for " + e.VotedFor
 }
 
-// describeFate returns the end of the sentence on n answers to a campaign, or "" if they have arrived in time.
-func describeFate(fate rafttrace.Fate, n int) string {
-	switch fate {
+// describeFate returns the end of the sentence on n answers like vote, or "" if they have arrived in time.
+func describeFate(vote *rafttrace.Vote, n int) string {
+	switch vote.Fate {
+	case rafttrace.Outdated:
+		return fmt.Sprintf(", but %s had learned of the later term %d, and was no longer a candidate", vote.Campaign.Node,
+			vote.Campaign.LaterTerm)
 	case rafttrace.Lost:
 		return ", but the " + phrase.Form(n, "answer was", "answers were") + " lost"
 	case rafttrace.InFlight:

@@ -182,7 +182,7 @@ func describeMissingVote(vote *rafttrace.Vote, n int) string {
 	if vote.Fate == rafttrace.Arrived {
 		return ""
 	}
-	return "agreed" + describeFate(vote.Fate, n)
+	return "agreed" + describeFate(vote, n)
 }
 
 // silentVoters returns the voters that a candidate can reach, but that have not answered its campaign.

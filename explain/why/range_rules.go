@@ -26,6 +26,12 @@ const (
 		"SET raft paper turns it off."
 	ruleNoMajorityInPaper = "Without a majority no candidate can win, and each campaign raises the term. SET raft thesis turns on " +
 		"PreVote, which prevents that."
+	ruleDisruption = "A replica that loses contact with its leader keeps raising its term, and a higher term deposes any leader. " +
+		"PreVote prevents that, and SET raft thesis turns it on."
+	ruleStaleLeader = "A leader commits only with a majority, and a majority has moved on to a later term. SET raft thesis " +
+		"turns on CheckQuorum, with which a leader that lacks a majority steps down."
+	ruleLaterTerm    = "A candidate that learns of a later term becomes a follower, and its votes no longer count."
+	ruleLostMessages = "A candidate needs the answers of a majority. If messages are lost, it times out and campaigns again."
 )
 
 // ruleOfRange returns the closing rule, or "" if nothing has happened that needs one. missing is the rule of SET without.
@@ -36,13 +42,19 @@ func ruleOfRange(missing safety.Rule, g *view.Raft, f rafttrace.Forecast, electi
 	if g.Leader == "" {
 		return ruleWithoutLeader(g, f, election)
 	}
-	return ruleUnderLeader(g, f, election)
+	return ruleUnderLeader(missing, g, f, election)
 }
 
-func ruleUnderLeader(g *view.Raft, f rafttrace.Forecast, election *rafttrace.Election) string {
+func ruleUnderLeader(missing safety.Rule, g *view.Raft, f rafttrace.Forecast, election *rafttrace.Election) string {
 	discards := func(e *rafttrace.Repair) bool { return e.Discarded != nil }
 	if slices.ContainsFunc(rafttrace.All[*rafttrace.Repair](election.Events), discards) {
 		return ruleLogMatching
+	}
+	if findDisruption(election.Events) != nil {
+		return ruleDisruption
+	}
+	if g.IsPaper && staleLeaders(g) != nil && !missing.GuardsRaftLog() {
+		return cmp.Or(ruleOfDefeats(election.Events), ruleStaleLeader)
 	}
 	campaigns := rafttrace.All[*rafttrace.Campaign](election.Events)
 	if rule := ruleOfDefeats(election.Events); rule != "" || !election.IsAppointed {
@@ -59,6 +71,16 @@ func ruleUnderLeader(g *view.Raft, f rafttrace.Forecast, election *rafttrace.Ele
 		return ruleWithoutMajority(g)
 	}
 	return ruleMajorityVote
+}
+
+// findDisruption returns the first step-down of a working leader that a replica has deposed, or nil.
+func findDisruption(events []rafttrace.Event) *rafttrace.StepDown {
+	for _, e := range rafttrace.All[*rafttrace.StepDown](events) {
+		if e.Disruptor != "" {
+			return e
+		}
+	}
+	return nil
 }
 
 // hasMattered reports whether a missing rule has changed the run, or changes who can win.
@@ -82,13 +104,15 @@ func ruleWithoutLeader(g *view.Raft, f rafttrace.Forecast, election *rafttrace.E
 		return ruleWithoutMajority(g)
 	case isTooSlow(g, f):
 		return ruleElectionTiming
+	case lostMessages(g, f, election) != nothingLost:
+		return ruleLostMessages
 	case f.SplitVote != nil:
 		return ruleRandomTimeouts
 	}
-	// The campaigns before the last win do not explain why there is no leader now.
-	events := election.Events
-	if wins := rafttrace.All[*rafttrace.Win](events); wins != nil {
-		events = events[slices.Index(events, rafttrace.Event(wins[len(wins)-1])):]
+	// The events before the last win do not explain why there is no leader now.
+	events := election.SinceLastWin()
+	if findDisruption(events) != nil {
+		return ruleDisruption
 	}
 	if rule := ruleOfDefeats(events); rule != "" {
 		return rule
@@ -119,6 +143,53 @@ func isTooSlow(g *view.Raft, f rafttrace.Forecast) bool {
 	return !slices.ContainsFunc(f.Candidates, canWin) && slices.ContainsFunc(f.Candidates, couldWin)
 }
 
+// loss names the messages that an election has lost.
+type loss string
+
+const (
+	nothingLost  loss = ""
+	lostRequests loss = "requests for votes"
+	lostVotes    loss = "votes"
+)
+
+// lostMessages returns which lost messages have kept a candidate of the latest term from a majority. A message to or
+// from a voter whose vote the candidate could not get anyway, as across a partition, does not count.
+func lostMessages(g *view.Raft, f rafttrace.Forecast, election *rafttrace.Election) loss {
+	events := election.SinceLastWin()
+	// The group still had a working leader during the campaigns before a disruption.
+	if disruption := findDisruption(events); disruption != nil {
+		events = events[slices.Index(events, rafttrace.Event(disruption)):]
+	}
+	campaigns := rafttrace.All[*rafttrace.Campaign](events)
+	for _, c := range slices.Backward(campaigns) {
+		i := slices.IndexFunc(f.Candidates, func(candidate rafttrace.Candidate) bool { return candidate.Node == c.Node })
+		if i < 0 || c.Term != campaigns[len(campaigns)-1].Term {
+			continue
+		}
+		possible := f.Candidates[i].Votes
+		numVotes, numLost, lost := 1, 0, lostVotes
+		for _, vote := range c.Votes {
+			switch {
+			case vote.Refusal != "":
+			case vote.Fate != rafttrace.Lost:
+				numVotes++
+			case slices.Contains(possible, vote.Node):
+				numLost++
+			}
+		}
+		for _, voter := range c.Unreached {
+			if slices.Contains(possible, voter) {
+				numLost++
+				lost = lostRequests
+			}
+		}
+		if numVotes < g.Quorum && numVotes+numLost >= g.Quorum {
+			return lost
+		}
+	}
+	return nothingLost
+}
+
 // ruleOfDefeats returns the rule by which the latest campaign that has failed has done so, or "" if there is none.
 func ruleOfDefeats(events []rafttrace.Event) string {
 	campaigns := rafttrace.All[*rafttrace.Campaign](events)
@@ -138,6 +209,8 @@ func ruleOfDefeats(events []rafttrace.Event) string {
 			return rulePreVote
 		case slices.ContainsFunc(c.Votes, func(vote *rafttrace.Vote) bool { return vote.Fate == rafttrace.Late }):
 			return ruleElectionTiming
+		case slices.ContainsFunc(c.Votes, func(vote *rafttrace.Vote) bool { return vote.Fate == rafttrace.Outdated }):
+			return ruleLaterTerm
 		}
 	}
 	return ""
