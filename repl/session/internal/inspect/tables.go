@@ -169,15 +169,20 @@ func noteOnSites(c *engine.Cluster) string {
 // markUncommitted adds the column raft to a table of log records, if any is an entry that Raft has not
 // committed. Such a record has no effect, even if its type is COMMITTED.
 func markUncommitted(t *result.Table, rows []int) {
+	markRows(t, rows, "raft", "uncommitted")
+}
+
+// markRows adds a column that has a mark in some rows, unless there are none.
+func markRows(t *result.Table, rows []int, column, mark string) {
 	if rows == nil {
 		return
 	}
-	t.Columns = append(slices.Clip(t.Columns), result.Column{Name: "raft"})
+	t.Columns = append(slices.Clip(t.Columns), result.Column{Name: column})
 	for i := range t.Rows {
 		t.Rows[i] = append(slices.Clip(t.Rows[i]), result.Cell{State: result.Absent})
 	}
 	for _, i := range rows {
-		t.Rows[i][len(t.Columns)-1] = result.Cell{State: result.Present, S: "uncommitted"}
+		t.Rows[i][len(t.Columns)-1] = result.Cell{State: result.Present, S: mark}
 	}
 }
 

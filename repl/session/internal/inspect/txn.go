@@ -56,7 +56,25 @@ func (in *Inspector) Status(x *stmt.Call, st lang.Status) *result.Error {
 		t.Add(r.Node, r.Record)
 	}
 	markUncommitted(t, status.Uncommitted)
+	markRows(t, in.recordsOfDownNodes(&status), "state", view.NodeDown)
 	return nil
+}
+
+// recordsOfDownNodes returns the indexes of the records that are in the log of a node that is down.
+func (in *Inspector) recordsOfDownNodes(status *engine.StatusView) (rows []int) {
+	if in.Cluster == nil {
+		return nil
+	}
+	isDown := map[string]bool{}
+	for _, n := range in.Cluster.NodeViews() {
+		isDown[n.Node] = n.State == view.NodeDown
+	}
+	for i, r := range status.Records {
+		if isDown[r.Node] {
+			rows = append(rows, i)
+		}
+	}
+	return rows
 }
 
 // statusNote says what the outcome alone would hide: a partial commit, a heuristic decision, or that STATUS knows
