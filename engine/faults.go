@@ -90,7 +90,7 @@ func (c *Cluster) Recover(names ...string) error {
 }
 
 // Restart describes the recovery from a node's latest crash or, if the node is down, the recovery
-// to come. It reports false if the node has never crashed, or cannot recover.
+// to come. It reports false if the node has never crashed, or has been removed.
 func (t Tooling) Restart(node string) (_ tooling.Restart, exists bool) {
 	defer lock(t.cluster).Unlock()
 	n, err := schedOf(t.cluster).Node(node)

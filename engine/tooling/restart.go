@@ -7,8 +7,16 @@ type Restart struct {
 	// IsForecast is true if the node is still down.
 	IsForecast bool
 
+	// IsCorrupt is true if the node cannot start, because its disk is damaged. CorruptLSN is the
+	// damaged record, or 0 if that is not known. The remaining fields are then zero.
+	IsCorrupt  bool
+	CorruptLSN uint64
+
 	// CheckpointLSN is the last record that the checkpoint covers. It is 0 if the log is whole.
 	CheckpointLSN uint64
+	// HasInitialValues is true if the log is whole, and the node has data that is older than the log,
+	// as in a cluster of sites.
+	HasInitialValues bool
 	// NumReplayed counts the records after the checkpoint.
 	NumReplayed int
 	// TornLSN is the invalid last record that recovery drops, or 0.
@@ -27,11 +35,22 @@ type Restart struct {
 	// Decided has the transactions for which the node, as coordinator, has a COMMIT record without
 	// END.
 	Decided []uint64
-	// Unlogged has the transactions that the node coordinated, or that held or awaited its locks, when
-	// it crashed, and of which it finds no record.
-	Unlogged []uint64
+
 	// NumReplicas counts the node's Raft replicas, which restart as followers.
 	NumReplicas int
+	// InRaftLog has the transactions that have an entry in the log of one of those replicas, by ID.
+	InRaftLog []uint64
+
+	// Unfinished has the transactions that the node coordinated, or that held or awaited its locks,
+	// when it crashed, by ID. The lists below are subsets of it.
+	Unfinished []uint64
+	// Open has those that the node coordinated, and that had not begun to commit. The crash has
+	// aborted them.
+	Open []uint64
+	// InRaftSnapshot has those that the snapshot of a replica knows, and that are not in InRaftLog.
+	InRaftSnapshot []uint64
+	// Unlogged has those of which neither the checkpoint nor the log has a record.
+	Unlogged []uint64
 }
 
 // RestoredTxn is a transaction that restarts in doubt.
@@ -41,4 +60,6 @@ type RestoredTxn struct {
 	// all.
 	LockedKeys []string
 	NumLocks   int
+	// IsFromCheckpoint is true if the checkpoint has replaced its PREPARED record.
+	IsFromCheckpoint bool
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"conclave/engine"
+	"conclave/engine/safety"
 	"conclave/engine/tooling"
 	"conclave/engine/view"
 	"conclave/explain/txnname"
@@ -18,8 +19,13 @@ import (
 const (
 	ruleRedo = "A node restarts from its checkpoint, and redoes the commits in its log. It undoes nothing, because " +
 		"uncommitted writes never reach the data (redo logging)."
-	ruleRaftRestart = "A replica restarts with the term, the vote and the entries on its disk, and applies only committed " +
-		"entries (Raft's persistent state)."
+	ruleRaftRestart = "A replica restarts with the term, the vote and the entries on its disk. It undoes nothing, because " +
+		"it applies only committed entries (Raft's persistent state)."
+	// While SET without leaves out a rule, writes that are not committed can reach the data.
+	ruleRedoOnly        = "A node restarts from its checkpoint, and redoes the commits in its log (redo logging)."
+	ruleRaftRestartOnly = "A replica restarts with the term, the vote and the entries on its disk (Raft's persistent state)."
+	ruleCorruption      = "A crash can tear only the end of a log, and recovery drops that. Any other damage may have " +
+		"destroyed a commit, so the node refuses to start, and leaves its disk as it is."
 )
 
 // maxNamed is the length up to which a list of transactions or keys is spelled out.
@@ -43,7 +49,7 @@ func RestartOf(c *engine.Cluster, node string, names txnname.Namer) *Restart {
 
 // Txns returns the transactions that the crash has left unfinished on the node, by ID.
 func (r *Restart) Txns() []uint64 {
-	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.inDoubt(), r.Decided, r.Unlogged))))
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.inDoubt(), r.Decided, r.Unfinished))))
 }
 
 func (r *Restart) inDoubt() (txns []uint64) {
@@ -55,18 +61,46 @@ func (r *Restart) inDoubt() (txns []uint64) {
 
 // Account returns the account of the restart. Only its Summary, the Text of its Steps, and its Rule are set.
 func (r *Restart) Account() *Account {
-	a := &Account{Rule: ruleRedo}
+	if r.IsCorrupt {
+		return r.accountOfCorruption()
+	}
+	a := &Account{Rule: r.rule()}
 	a.Summary = fmt.Sprintf("%s crashed, and has restarted from its disk.", r.Node)
 	if r.IsForecast {
 		a.Summary = fmt.Sprintf("%s is down. RECOVER %[1]s restarts it from its disk.", r.Node)
 	}
-	if r.NumReplicas > 0 && r.NumRedone == 0 {
-		a.Rule = ruleRaftRestart
+	steps := []string{
+		r.describeLoss(), r.describeCheckpoint(), r.describeRedo(), r.describeReplicas(), r.describeInDoubt(),
+		r.describeDecisions(),
 	}
-	for _, text := range slices.Concat([]string{r.describeLoss(), r.describeCheckpoint()}, r.Findings()) {
-		a.Steps = append(a.Steps, Step{Text: text})
+	for _, text := range append(steps, r.describeUnlogged()...) {
+		if text != "" {
+			a.Steps = append(a.Steps, Step{Text: text})
+		}
 	}
 	return a
+}
+
+func (r *Restart) accountOfCorruption() *Account {
+	a := &Account{Summary: r.Node + " is down, and cannot start, because its disk is corrupt.", Rule: ruleCorruption}
+	if r.CorruptLSN != 0 {
+		a.Summary = fmt.Sprintf("%s is down, and cannot start, because its log is corrupt at LSN %d.", r.Node, r.CorruptLSN)
+	}
+	return a
+}
+
+func (r *Restart) rule() string {
+	isReplicated := r.NumReplicas > 0 && r.NumRedone == 0
+	isRuleMissing := r.cluster.Tooling().Without() != safety.Nothing
+	switch {
+	case isReplicated && isRuleMissing:
+		return ruleRaftRestartOnly
+	case isReplicated:
+		return ruleRaftRestart
+	case isRuleMissing:
+		return ruleRedoOnly
+	}
+	return ruleRedo
 }
 
 // verb returns the past tense of a verb or, for a node that is down, its future.
@@ -92,36 +126,83 @@ func (r *Restart) describeLoss() string {
 }
 
 func (r *Restart) describeCheckpoint() string {
-	if r.CheckpointLSN == 0 {
-		return fmt.Sprintf("%s has taken no checkpoint, so it %s its log from the start.", r.Node, r.verb("read", "read"))
+	switch {
+	case r.HasInitialValues:
+		return fmt.Sprintf("%s %s its initial values, and %s its log from the start.", r.Node, r.verb("loaded", "load"),
+			r.verb("read", "read"))
+	// A checkpoint of an empty log is the same as none.
+	case r.CheckpointLSN == 0:
+		return fmt.Sprintf("%s %s its log from the start, because none of it is in a checkpoint.", r.Node, r.verb("read", "read"))
 	}
 	return fmt.Sprintf("%s %s its checkpoint, which covers the log up to LSN %d.",
 		r.Node, r.verb("loaded", "load"), r.CheckpointLSN)
 }
 
-// Findings returns sentences on the records that the node replays, and on the fate of each transaction.
-func (r *Restart) Findings() []string {
-	replay := fmt.Sprintf("%s %s %s", r.Node, r.verb("replayed", "replay"), phrase.Count(r.NumReplayed, "log record"))
+func (r *Restart) describeRedo() string {
+	text := fmt.Sprintf("%s %s %s", r.Node, r.verb("replayed", "replay"), phrase.Count(r.NumReplayed, "log record"))
 	if r.NumRedone > 0 {
-		replay += fmt.Sprintf(", and %s the writes of %s", r.verb("redid", "redo"), r.list(r.Redone, r.NumRedone))
+		text += fmt.Sprintf(", and %s the writes of %s", r.verb("redid", "redo"), r.list(r.Redone, r.NumRedone))
 	}
-	sentences := []string{replay + "."}
-	if n := r.NumReplicas; n > 0 {
-		sentences = append(sentences, fmt.Sprintf("Its %s %s as %s.", phrase.Count(n, "Raft replica"),
-			r.verb("restarted", "restart"), phrase.Form(n, "a follower", "followers")))
-	}
-	if len(r.InDoubt) > 0 {
-		sentences = append(sentences, r.describeInDoubt())
-	}
-	if n := len(r.Decided); n > 0 {
-		sentences = append(sentences, fmt.Sprintf("As coordinator, it %s COMMIT without END for %s, and %s %s.",
-			r.verb("found", "find"), r.list(r.Decided, n), r.verb("resent", "resend"),
-			phrase.Form(n, "that decision", "those decisions")))
-	}
-	return append(sentences, r.describeUnlogged()...)
+	return text + "."
 }
 
+// describeReplicas tells of the node's Raft replicas, and of the transactions on their disk. It returns "" if there
+// is no replica.
+func (r *Restart) describeReplicas() string {
+	n := r.NumReplicas
+	if n == 0 {
+		return ""
+	}
+	text := fmt.Sprintf("Its %s %s as %s.", phrase.Form(n, "Raft replica", phrase.Count(n, "Raft replica")),
+		r.verb("restarted", "restart"), phrase.Form(n, "a follower", "followers"))
+	has := "had"
+	if r.IsForecast {
+		has = "has"
+	}
+	owner := phrase.Form(n, "The replica's", "A replica's")
+	if numTxns := len(r.InRaftLog); numTxns > 0 {
+		text += fmt.Sprintf(" %s log %s an entry of %s", owner, has, phrase.Form(numTxns, "", "each of ")+r.list(r.InRaftLog, numTxns))
+		if numTxns > maxNamed {
+			examples := r.examplesInRaftLog()
+			text += ", including " + r.list(examples, len(examples))
+		}
+		text += "."
+	}
+	if numTxns := len(r.InRaftSnapshot); numTxns > 0 {
+		text += fmt.Sprintf(" %s snapshot %s the state of %s.", owner, has, r.list(r.InRaftSnapshot, numTxns))
+	}
+	return text
+}
+
+// examplesInRaftLog returns the last few of InRaftLog that the crash has left unfinished, or else its last transaction.
+func (r *Restart) examplesInRaftLog() (txns []uint64) {
+	for _, txn := range r.Unfinished {
+		if _, hasEntry := slices.BinarySearch(r.InRaftLog, txn); hasEntry {
+			txns = append(txns, txn)
+		}
+	}
+	if txns == nil {
+		return r.InRaftLog[len(r.InRaftLog)-1:]
+	}
+	return txns[max(len(txns)-maxNamed, 0):]
+}
+
+// describeDecisions tells of the commits that the node has yet to finish as coordinator, or returns "".
+func (r *Restart) describeDecisions() string {
+	n := len(r.Decided)
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf("As coordinator, it %s COMMIT without END for %s, and %s %s.", r.verb("found", "find"),
+		r.list(r.Decided, n), r.verb("resent", "resend"), phrase.Form(n, "that decision", "those decisions"))
+}
+
+// describeInDoubt tells of the transactions that restart in doubt, and of their fate since, or returns "".
 func (r *Restart) describeInDoubt() string {
+	if len(r.InDoubt) == 0 {
+		return ""
+	}
+	var checkpointed []uint64
 	var keys []string
 	numLocks := 0
 	for _, t := range r.InDoubt {
@@ -129,6 +210,9 @@ func (r *Restart) describeInDoubt() string {
 			keys = append(keys, phrase.Clip(kvtext.Quote(key)))
 		}
 		numLocks += t.NumLocks
+		if t.IsFromCheckpoint {
+			checkpointed = append(checkpointed, t.Txn)
+		}
 	}
 	n := len(r.InDoubt)
 	text := fmt.Sprintf("%s %s in doubt", r.list(r.inDoubt(), n), r.verb("restarted", "restart"))
@@ -137,6 +221,10 @@ func (r *Restart) describeInDoubt() string {
 		text += ", with " + phrase.Count(numLocks, "lock")
 	case numLocks > 0:
 		text += fmt.Sprintf(", with %s on %s", phrase.Form(numLocks, "a lock", "locks"), phrase.And(keys))
+	}
+	if n := len(checkpointed); n > 0 {
+		text += fmt.Sprintf(". %s %s from the checkpoint, which has replaced %s %s %s", r.list(checkpointed, n),
+			r.verb("came", "come"), phrase.Form(n, "its", "their"), view.RecordPrepared, phrase.Form(n, "record"))
 	}
 	if r.IsForecast {
 		return text + "."
@@ -152,23 +240,35 @@ func (r *Restart) describeInDoubt() string {
 	return text + ". " + strings.Join(fates, "; ") + "."
 }
 
-// describeUnlogged tells of the transactions of which the node has no record. Those need not have aborted: a
+// describeUnlogged tells of the transactions of which the node finds no record. Those need not have aborted: a
 // client may not have noticed its lost locks, and other nodes may have decided without this one.
 func (r *Restart) describeUnlogged() (sentences []string) {
-	var aborted, others []uint64
+	var aborted, loggedSince, forgotten []uint64
+	isOnNode := func(record view.NodeRecord) bool { return record.Node == r.Node }
 	for _, txn := range r.Unlogged {
-		if status, err := r.cluster.Status(txn); err == nil && status.Outcome == view.OutcomeAborted {
+		if _, wasOpen := slices.BinarySearch(r.Open, txn); wasOpen {
 			aborted = append(aborted, txn)
-		} else {
-			others = append(others, txn)
+			continue
+		}
+		status, _ := r.cluster.Status(txn)
+		switch {
+		case !r.IsForecast && slices.ContainsFunc(status.Records, isOnNode):
+			loggedSince = append(loggedSince, txn)
+		case status.Outcome == view.OutcomeAborted:
+			aborted = append(aborted, txn)
+		default:
+			forgotten = append(forgotten, txn)
 		}
 	}
 	if n := len(aborted); n > 0 {
 		sentences = append(sentences, fmt.Sprintf("%s had no record there, and aborted.", r.list(aborted, n)))
 	}
-	if n := len(others); n > 0 {
+	if n := len(loggedSince); n > 0 {
+		sentences = append(sentences, fmt.Sprintf("%s reached the log of %s only after the restart.", r.list(loggedSince, n), r.Node))
+	}
+	if n := len(forgotten); n > 0 {
 		sentences = append(sentences, fmt.Sprintf("%s had no record there, so %s has forgotten %s.",
-			r.list(others, n), r.Node, phrase.Form(n, "it", "them")))
+			r.list(forgotten, n), r.Node, phrase.Form(n, "it", "them")))
 	}
 	return sentences
 }

@@ -69,10 +69,7 @@ func explainRange(s *Sessions, r *Result, name string) *Error {
 	account := why.OfRange(s.cluster, g)
 	r.Subject = name
 	r.Text = account.Text()
-	r.Account = &result.Account{Summary: account.Summary, Rule: account.Rule}
-	for _, step := range account.Steps {
-		r.Account.Steps = append(r.Account.Steps, step.Text)
-	}
+	r.Account = resultAccount(account)
 	return nil
 }
 

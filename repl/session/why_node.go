@@ -23,18 +23,14 @@ func explainNode(s *Sessions, call *callState, node view.Node) *Error {
 	txn, relation := inspect.TxnAt(s.cluster, node.Node)
 	restart := latestRestart(s, node.Node)
 	switch {
-	case restart != nil && !isOnlyInterrupted(s.cluster, txn, restart):
-		setAccount(r, restart.Account())
-		if txns := restart.Txns(); len(txns) > 0 {
-			call.Note("WHY " + txnname.Namer(s.txnName).Argument(txns[0]) + " tells more of that transaction")
+	case restart != nil:
+		if err := explainRestart(s, call, restart, txn); err != nil {
+			return err
 		}
 	case txn != 0:
 		call.Note(txnname.Namer(s.txnName).Full(txn) + " " + relation)
 		if err := explainTxn(s, r, txn); err != nil {
 			return err
-		}
-		if restart != nil {
-			result.Surround(r, strings.Join(restart.Findings(), " ")+"\n", "")
 		}
 	default:
 		r.Text = fmt.Sprintf("%s is %s, and no transaction is known to have used it.", node.Node, node.State)
@@ -74,29 +70,58 @@ func latestRestart(s *Sessions, node string) *why.Restart {
 	return nil
 }
 
-// isOnlyInterrupted reports whether a node's latest crash has interrupted txn, and no other transaction. The
-// account of txn then tells more than that of the restart.
-func isOnlyInterrupted(cluster *engine.Cluster, txn uint64, restart *why.Restart) bool {
-	isOther := func(other uint64) bool { return other != txn }
-	if txn == 0 || slices.ContainsFunc(restart.Txns(), isOther) {
+// maxExamined is how many of the transactions that a crash has left unfinished are looked up in the trace.
+const maxExamined = 8
+
+// explainRestart gives the account of a restart, and then that of a commit that the crash has interrupted. latest is
+// the transaction that inspect.TxnAt has chosen for the node, or 0.
+func explainRestart(s *Sessions, call *callState, restart *why.Restart, latest uint64) *Error {
+	r := &call.Result
+	account := restart.Account()
+	txns := restart.Txns()
+	candidates := append([]uint64{latest}, txns[:min(len(txns), maxExamined)]...)
+	i := slices.IndexFunc(candidates, func(txn uint64) bool { return hasInterruptedCommit(s.cluster, restart.Node, txn) })
+	// The account of a transaction would tell of a recovery that cannot happen.
+	if i < 0 || restart.IsCorrupt {
+		r.Text = account.Text()
+	} else {
+		if err := explainTxn(s, r, candidates[i]); err != nil {
+			return err
+		}
+		name := txnname.Namer(s.txnName).Short(candidates[i])
+		result.Surround(r, account.Text()+"\nThe crash interrupted the commit of "+name+".\n", "")
+		txns = slices.DeleteFunc(txns, func(txn uint64) bool { return txn == candidates[i] })
+	}
+	r.Account = resultAccount(account)
+	if len(txns) > 0 {
+		call.Note("WHY " + txnname.Namer(s.txnName).Argument(txns[0]) + " tells more of that transaction")
+	}
+	return nil
+}
+
+// hasInterruptedCommit reports whether the latest crash of a node has interrupted a transaction that had begun to commit.
+func hasInterruptedCommit(cluster *engine.Cluster, node string, txn uint64) bool {
+	if txn == 0 {
 		return false
 	}
-	for _, f := range slices.Backward(txntrace.Of(cluster, txn).Faults) {
-		if f.Kind == txntrace.FaultCrash && f.Event.Node == restart.Node {
-			// A read that has found the node down was not interrupted.
-			return !f.PrecedesTxn && f.HasEffect
+	t := txntrace.Of(cluster, txn)
+	for _, f := range slices.Backward(t.Faults) {
+		if f.Kind == txntrace.FaultCrash && f.Event.Node == node {
+			request := t.Coordinator.FirstRequest
+			hasRequested := request != nil && request.Seq < f.Event.Seq
+			return !f.PrecedesTxn && f.HasEffect && (hasRequested || f.Situation.Stage == txntrace.BeforeRequest)
 		}
 	}
 	return false
 }
 
-// setAccount makes the account of a range or of a restart the text of r.
-func setAccount(r *Result, account *why.Account) {
-	r.Text = account.Text()
-	r.Account = &result.Account{Summary: account.Summary, Rule: account.Rule}
+// resultAccount converts the account of a range or of a restart.
+func resultAccount(account *why.Account) *result.Account {
+	converted := &result.Account{Summary: account.Summary, Rule: account.Rule}
 	for _, step := range account.Steps {
-		r.Account.Steps = append(r.Account.Steps, step.Text)
+		converted.Steps = append(converted.Steps, step.Text)
 	}
+	return converted
 }
 
 // describeNetworkFaults returns sentences on the partition and on the faulty links of a node.

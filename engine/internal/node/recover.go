@@ -34,8 +34,8 @@ type durableState struct {
 	restarts     int          // the number of START records replayed
 	splits       []*wal.Split // the splits replayed, which the range directory may lack
 	numReplayed  int          // the records after the checkpoint
-	// redone has the transactions whose COMMITTED records were replayed after a crash.
-	redone []base.TxnID
+	// report is nil unless the node has crashed.
+	report *replayReport
 }
 
 // format initializes the disk of a new node with a checkpoint of its ranges and an empty WAL.
@@ -246,12 +246,15 @@ func (n *Node) readState(found *wal.Recovered) (*durableState, error) {
 			return nil, &wal.FormatError{File: wal.CheckpointFile, LSN: found.CheckpointLSN, Err: err}
 		}
 	}
+	if n.lastCrash != nil {
+		state.noteCheckpoint(found.CheckpointLSN)
+	}
 	return state, found.Each(func(_ base.LSN, rec wal.Record) error { return state.apply(rec) })
 }
 
 // apply replays one WAL record.
 func (s *durableState) apply(rec wal.Record) error {
-	s.countReplayed(rec)
+	s.noteRecord(rec)
 	if s.prepared.apply(rec) || s.basic.apply(rec) {
 		return nil
 	}

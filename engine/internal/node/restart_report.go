@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"conclave/engine/internal/base"
+	"conclave/engine/internal/participant"
 	"conclave/engine/internal/txn"
 	"conclave/engine/internal/wal"
 	"conclave/engine/tooling"
@@ -21,6 +22,8 @@ type crashReport struct {
 	lastLSN, syncedLSN base.LSN
 	// unfinished has the transactions that the node coordinated, or that held or awaited its locks.
 	unfinished []base.TxnID
+	// open has the transactions that the node coordinated, and that had not begun to commit.
+	open []base.TxnID
 	// restart is nil until the node has recovered.
 	restart *tooling.Restart
 }
@@ -32,27 +35,47 @@ func (n *Node) reportCrash() {
 		if t.Phase != txn.Ended {
 			report.unfinished = append(report.unfinished, t.ID)
 		}
+		if t.Phase == txn.Active {
+			report.open = append(report.open, t.ID)
+		}
 	}
-	for _, h := range n.participants {
-		for _, holder := range h.participant.LockHolders() {
+	for _, p := range n.Participants() {
+		for _, holder := range p.LockHolders() {
 			report.unfinished = append(report.unfinished, holder.Txn)
 		}
-		for _, request := range h.participant.QueuedRequests() {
+		for _, request := range p.QueuedRequests() {
 			report.unfinished = append(report.unfinished, request.Txn)
 		}
-		for _, doubt := range h.participant.InDoubt() {
+		for _, doubt := range p.InDoubt() {
 			report.unfinished = append(report.unfinished, doubt.Txn)
 		}
 	}
 	n.lastCrash = report
 }
 
+// replayReport is what the replay after a crash notes for describeRestart.
+type replayReport struct {
+	hasInitialValues bool
+	// checkpointed has the transactions that are in doubt in the checkpoint.
+	checkpointed map[base.TxnID]bool
+	// logged has the transactions that have a record after the checkpoint.
+	logged map[base.TxnID]bool
+	// redone has the transactions whose writes those records install.
+	redone []base.TxnID
+}
+
 // Restart describes the recovery from the node's latest crash. It returns nil if the node has never
-// crashed, has been removed, or cannot recover. The result must not be modified.
+// crashed, has been removed, or cannot read its disk for another reason than damage. The result
+// must not be modified.
 func (n *Node) Restart() *tooling.Restart {
+	lsn, isCorrupt := n.Corruption()
 	switch {
 	case n.lastCrash == nil || n.Membership == Removed:
 		return nil
+	case isCorrupt:
+		return &tooling.Restart{
+			Node: n.Name(), IsForecast: true, IsCorrupt: true, CorruptLSN: uint64(lsn),
+		}
 	case n.State == Down:
 		return n.preview().restart
 	}
@@ -68,7 +91,8 @@ func (n *Node) describeRestart(found *wal.Recovered, state *durableState) *tooli
 	}
 	r := &tooling.Restart{
 		Node: n.Name(), CheckpointLSN: uint64(found.CheckpointLSN), NumReplayed: state.numReplayed,
-		InDoubt: state.restoredTxns(), NumReplicas: len(state.replicas),
+		HasInitialValues: state.report.hasInitialValues, InDoubt: state.restoredTxns(),
+		Unfinished: distinctIDs(crash.unfinished), Open: distinctIDs(crash.open),
 	}
 	lastOnDisk := found.CheckpointLSN + base.LSN(state.numReplayed)
 	if found.Torn != nil {
@@ -78,13 +102,23 @@ func (n *Node) describeRestart(found *wal.Recovered, state *durableState) *tooli
 	if lastKept := max(lastOnDisk, crash.syncedLSN); crash.lastLSN > lastKept {
 		r.NumLost = int(crash.lastLSN - lastKept)
 	}
-	redone := distinctIDs(state.redone)
+	redone := distinctIDs(state.report.redone)
 	r.Redone = slices.Clone(redone[:min(len(redone), maxListed)])
 	r.NumRedone = len(redone)
 	for _, decision := range state.decisions {
 		r.Decided = append(r.Decided, uint64(decision.Txn))
 	}
-	r.Unlogged = distinctIDs(slices.DeleteFunc(slices.Clone(crash.unfinished), state.hasRecordOf))
+	r.NumReplicas, r.InRaftLog = state.describeReplicas()
+	for _, id := range r.Unfinished {
+		_, isInRaftLog := slices.BinarySearch(r.InRaftLog, id)
+		switch {
+		case isInRaftLog:
+		case state.isInRaftSnapshot(base.TxnID(id)):
+			r.InRaftSnapshot = append(r.InRaftSnapshot, id)
+		case !state.hasRecordOf(base.TxnID(id)):
+			r.Unlogged = append(r.Unlogged, id)
+		}
+	}
 	return r
 }
 
@@ -96,16 +130,50 @@ func distinctIDs(txns []base.TxnID) (ids []uint64) {
 	return slices.Compact(ids)
 }
 
-// countReplayed counts a record that recovery replays.
-func (s *durableState) countReplayed(rec wal.Record) {
+// noteCheckpoint begins the report of a replay. The state must be that of the checkpoint, which
+// covers the log up to lsn.
+func (s *durableState) noteCheckpoint(lsn base.LSN) {
+	s.report = &replayReport{checkpointed: map[base.TxnID]bool{}, logged: map[base.TxnID]bool{}}
+	hasKeys := false
+	for _, p := range s.participants {
+		hasKeys = hasKeys || p.NumKeys() > 0
+		for _, doubt := range p.InDoubt() {
+			s.report.checkpointed[doubt.Txn] = true
+		}
+	}
+	for _, replica := range s.replicas {
+		hasKeys = hasKeys || (replica.State() != nil && replica.State().NumKeys() > 0)
+	}
+	s.report.hasInitialValues = hasKeys && lsn == 0
+}
+
+// noteRecord counts a record that recovery is about to replay.
+func (s *durableState) noteRecord(rec wal.Record) {
 	s.numReplayed++
-	committed, isCommitted := rec.(*wal.Committed)
-	if !isCommitted || s.node.lastCrash == nil {
+	if s.report == nil {
 		return
 	}
-	if isReadOnly := committed.OnePhase && len(committed.Writes) == 0; !isReadOnly {
-		s.redone = append(s.redone, committed.Txn)
+	s.report.logged[rec.TxnID()] = true
+	if p := s.participant(rec.RangeID()); p != nil && p.WouldInstallWrites(rec) {
+		s.report.redone = append(s.report.redone, rec.TxnID())
 	}
+}
+
+// describeReplicas counts the replicas that are members of a group, and returns the transactions
+// that have an entry in their logs.
+func (s *durableState) describeReplicas() (numReplicas int, txns []uint64) {
+	var ids []base.TxnID
+	for _, replica := range s.replicas {
+		if !replica.Raft.IsUninitialized() {
+			numReplicas++
+		}
+		for _, e := range replica.Raft.Log().Entries {
+			if e.TxnID() != 0 {
+				ids = append(ids, e.TxnID())
+			}
+		}
+	}
+	return numReplicas, distinctIDs(ids)
 }
 
 // restoredTxns returns the transactions that are in doubt, with their locks.
@@ -118,7 +186,9 @@ func (s *durableState) restoredTxns() (list []tooling.RestoredTxn) {
 		}
 		for _, doubt := range doubts {
 			if byID[doubt.Txn] == nil {
-				byID[doubt.Txn] = &tooling.RestoredTxn{Txn: uint64(doubt.Txn)}
+				byID[doubt.Txn] = &tooling.RestoredTxn{
+					Txn: uint64(doubt.Txn), IsFromCheckpoint: s.report.checkpointed[doubt.Txn],
+				}
 			}
 		}
 		for _, hold := range p.Holds() {
@@ -138,11 +208,30 @@ func (s *durableState) restoredTxns() (list []tooling.RestoredTxn) {
 	return list
 }
 
-// hasRecordOf reports whether the node knows a transaction from its checkpoint or its log, as
-// coordinator or as participant of an unreplicated range.
+// knows reports whether a transaction is in the transaction table of p.
+func knows(p *participant.Participant, id base.TxnID) bool {
+	_, _, hasOutcome := p.Outcome(id)
+	return hasOutcome || p.IsInDoubt(id)
+}
+
+// isInRaftSnapshot reports whether a replica knows a transaction before it has applied any entry.
+func (s *durableState) isInRaftSnapshot(id base.TxnID) bool {
+	for _, replica := range s.replicas {
+		if p := replica.State(); p != nil && knows(p, id) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasRecordOf reports whether a transaction has a record in the log, or the checkpoint has it for
+// the node as coordinator or as participant of an unreplicated range.
 func (s *durableState) hasRecordOf(id base.TxnID) bool {
+	if s.report.logged[id] {
+		return true
+	}
 	for _, p := range s.participants {
-		if _, _, hasOutcome := p.Outcome(id); hasOutcome || p.IsInDoubt(id) {
+		if knows(p, id) {
 			return true
 		}
 	}
