@@ -269,3 +269,16 @@ func TestAbortsBeforeCommitAreNoted(t *testing.T) {
 		}
 	}
 }
+
+func TestSpreadCountsAsTheClusterThatItLeaves(t *testing.T) {
+	for _, run := range []string{
+		"MSET alice 100 bob 50\n%s",
+		"SET latency 1ms; PUT alice 1\na: BEGIN; PUT alice 100; PUT bob 50; COMMIT\n%s\nGET bob",
+	} {
+		gotRows, gotNotes := runCompare(t, "SAY\n"+strings.Replace(run, "%s", "SPREAD", 1))
+		rows, notes := runCompare(t, "CLUSTER SPLIT alice bob\n"+strings.Replace(run, "%s", "", 1))
+		if got, want := strings.Join(gotRows, "\n")+gotNotes, strings.Join(rows, "\n")+notes; got != want {
+			t.Errorf("%s\ngot:\n%s\nwant:\n%s", run, got, want)
+		}
+	}
+}

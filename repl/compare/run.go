@@ -58,9 +58,10 @@ type run struct {
 	began        time.Duration           // virtual time at which the current statement started
 	counting     bool                    // the current cluster has run a statement since collectStats
 	isReplaying  bool                    // the current statement is a BACK or a SPREAD, after which the cluster continues
-	beforeSpread spreadStart
 	scriptLimits scriptrun.LimitTracker
 	numRead      int // the later commits are those of the current cluster
+	// numReadAtSpread is numRead before the current SPREAD.
+	numReadAtSpread int
 }
 
 // runScript runs a script under a named configuration. It ends early once stop returns true.
@@ -266,24 +267,19 @@ func (r *run) onResult(res *session.Result) {
 	}
 }
 
-// spreadStart is the state of a run before a SPREAD.
-type spreadStart struct {
-	now     time.Duration
-	numRead int
-}
-
 // beginSpread takes the current cluster's costs out of the row. A row counts the work that BACK has undone,
 // but the run of a SPREAD replaces the original one.
 func (r *run) beginSpread() {
-	r.beforeSpread = spreadStart{time.Duration(r.sessions.Cluster().Now()), r.numRead}
+	r.numReadAtSpread = r.numRead
+	r.waited -= r.sessions.Tooling().TimeInStatements()
 	r.addCounters(-1)
 }
 
 // endSpread adds the costs of the cluster that a SPREAD has left, and has its commits read again.
 func (r *run) endSpread() {
 	r.addCounters(1)
-	r.waited += time.Duration(r.sessions.Cluster().Now()) - r.beforeSpread.now
-	r.numRead = r.beforeSpread.numRead
+	r.waited += r.sessions.Tooling().TimeInStatements()
+	r.numRead = r.numReadAtSpread
 }
 
 // recordResponse adds a result to the row. It returns nil if the statement's results are not compared.

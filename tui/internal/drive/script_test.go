@@ -86,10 +86,10 @@ func TestScriptPanel(t *testing.T) {
 func TestKeySpan(t *testing.T) {
 	for want, lines := range map[string][]string{
 		"c p": {"GET c", "PUT c z", "CPUT c a z", "LEAD c ON n1"},
-		"k x": {"INCR x", "DELETE x", "MOVE x TO n1", "KILL LEADER x"},
+		"k x": {"INCR x", "DELETE x", "MOVE x TO n1", "KILL LEADER x", "MGET k x", "LOCK x"},
 		"k p": {"BEGIN", "KILL n1", "VERSIONS z"},
 		" ": {
-			"SCAN", "MGET k z", "LOCK z", "LOAD read", "SOURCE x", "LESSON 1",
+			"SCAN", "SELECT 1;", "DO PUT k 1", "LOAD read", "SOURCE x", "LESSON 1",
 			"ADD NODE", "REMOVE NODE n1", "PLACE ORACLE ON n1", "PLAY r1(A)",
 		},
 	} {
