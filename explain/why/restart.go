@@ -285,15 +285,23 @@ func (r *Restart) list(txns []uint64, count int) string {
 	return phrase.And(names)
 }
 
+// A heuristic decision is not the outcome of the transaction, which may be the opposite.
+const (
+	heuristicCommit = "committed there by a heuristic decision"
+	heuristicAbort  = "aborted there by a heuristic decision"
+)
+
 // outcomeGroup has the transactions that have restarted in doubt, and now have the same outcome on the node.
 type outcomeGroup struct {
-	// outcome is OutcomeCommitted, OutcomeAborted, or "" if they are still in doubt.
+	// outcome is a predicate such as "committed", or "" if they are still in doubt.
 	outcome string
 	txns    []uint64
 }
 
 func (r *Restart) groupByOutcome() []outcomeGroup {
-	groups := []outcomeGroup{{outcome: view.OutcomeCommitted}, {outcome: view.OutcomeAborted}, {}}
+	groups := []outcomeGroup{
+		{outcome: view.OutcomeCommitted}, {outcome: view.OutcomeAborted}, {outcome: heuristicCommit}, {outcome: heuristicAbort}, {},
+	}
 	for _, txn := range r.inDoubt() {
 		outcome := r.outcomeOf(txn)
 		i := slices.IndexFunc(groups, func(g outcomeGroup) bool { return g.outcome == outcome })
@@ -310,7 +318,11 @@ func (r *Restart) outcomeOf(txn uint64) string {
 	switch progress {
 	case tooling.Prepared:
 		return ""
-	case tooling.Committed, tooling.HeuristicCommit:
+	case tooling.HeuristicCommit:
+		return heuristicCommit
+	case tooling.HeuristicAbort:
+		return heuristicAbort
+	case tooling.Committed:
 		return view.OutcomeCommitted
 	case tooling.NoProgress: // the node has since forgotten the outcome
 		if status, err := r.cluster.Status(txn); err == nil && status.Outcome == view.OutcomeCommitted {
