@@ -2,51 +2,54 @@ package link
 
 import (
 	"fmt"
+	"io/fs"
 	"path"
 	"path/filepath"
 	"slices"
 
 	"conclave/engine/errcode"
+	"conclave/repl/course/lesson"
 	"conclave/repl/lang"
 )
 
-// inputChecker finds a file that a link's script reads with SOURCE or IMPORT, and that the link lacks.
+// inputChecker finds a file that a link's script reads, and that the link lacks.
 type inputChecker struct {
-	files []file
+	files   []file
+	lessons fs.FS
 	// isKnown has the names of the scripts that have been checked, and of the files that they save.
 	isKnown map[string]bool
 }
 
 // checkInputs returns an error if stmts, the statements of the first file, need a file that is not among
 // files, or a script that does not parse.
-func checkInputs(files []file, stmts []lang.Statement) error {
-	return inputChecker{files: files, isKnown: map[string]bool{}}.check(files[0].name, stmts)
+func checkInputs(files []file, stmts []lang.Statement, lessons fs.FS) error {
+	return inputChecker{files: files, lessons: lessons, isKnown: map[string]bool{}}.check(files[0].name, stmts)
 }
 
 func (c inputChecker) check(script string, stmts []lang.Statement) error {
 	c.isKnown[script] = true
 	resolve := func(name string) string { return path.Join(path.Dir(script), filepath.ToSlash(name)) }
 	for i, st := range stmts {
-		name, isScript := "", false
-		switch node := st.Node.(type) {
-		case lang.Save:
-			c.isKnown[resolve(node.File)] = true
-		case lang.Source:
-			name, isScript = node.File, true
-		case lang.Import:
-			if !node.HasData {
-				name = node.File
-			}
+		node := st.Node
+		if after, isAfter := node.(lang.After); isAfter {
+			node = after.Then
 		}
-		if name == "" || c.isKnown[resolve(name)] || expectsError(stmts[i+1:], errcode.IO) {
+		if save, isSave := node.(lang.Save); isSave {
+			c.isKnown[resolve(save.File)] = true
+		}
+		in := inputOf(node)
+		if in.name == "" || c.isKnown[resolve(in.name)] || expectsError(stmts[i+1:], errcode.IO) {
 			continue
 		}
-		at := slices.IndexFunc(c.files, func(f file) bool { return f.name == resolve(name) })
+		at := slices.IndexFunc(c.files, func(f file) bool { return f.name == resolve(in.name) })
+		if at < 0 && in.mayBeLesson && c.isLesson(in.name) {
+			continue
+		}
 		if at < 0 {
 			return fmt.Errorf("%s:%d: %s reads %s, which is not in the link: list it after %s",
-				script, st.Pos.Line, lang.Keyword(st.Node), name, c.files[0].name)
+				script, st.Pos.Line, lang.Keyword(node), in.name, c.files[0].name)
 		}
-		if !isScript {
+		if !in.isScript {
 			continue
 		}
 		sourced := c.files[at]
@@ -59,6 +62,36 @@ func (c inputChecker) check(script string, stmts []lang.Statement) error {
 		}
 	}
 	return nil
+}
+
+// input is a file that a statement reads.
+type input struct {
+	name     string
+	isScript bool
+	// mayBeLesson means that the statement reads the lesson of that name if there is no such file.
+	mayBeLesson bool
+}
+
+// inputOf returns the file that st reads. Its name is "" if there is none.
+func inputOf(st lang.Stmt) input {
+	switch st := st.(type) {
+	case lang.Source:
+		return input{name: st.File, isScript: true}
+	case lang.Explore:
+		return input{name: st.File, isScript: true, mayBeLesson: true}
+	case lang.Compare:
+		return input{name: st.File, isScript: true, mayBeLesson: true}
+	case lang.Import:
+		if !st.HasData {
+			return input{name: st.File}
+		}
+	}
+	return input{}
+}
+
+func (c inputChecker) isLesson(name string) bool {
+	_, err := lesson.Find(lesson.Course(c.lessons), name)
+	return err == nil
 }
 
 // expectsError reports whether the first of stmts expects an error with the given code.

@@ -19,6 +19,7 @@ import (
 	"fmt"
 	"net/url"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"conclave/repl"
@@ -51,8 +52,8 @@ func Command() *command.Command {
 		Usage:   []string{"link FILE [PATH ...] --base URL"},
 		Help: `Prints a link to your copy of conclave's web site. The link contains the files,
 so nothing has to be uploaded. A script opens on the dashboard, and a rubric as
-an exercise. After the first file, list those that it reads with SOURCE or
-IMPORT. Together they may have 1 MB.`,
+an exercise. After the first file, list those that it reads, as with SOURCE,
+IMPORT or EXPLORE. Together they may have 1 MB.`,
 		Flags: func(_ *repl.Options, f *flag.FlagSet) {
 			f.StringVar(&base, "base", "", "the `URL` of the site")
 		},
@@ -73,7 +74,18 @@ IMPORT. Together they may have 1 MB.`,
 // file is a file in a link. Its name is relative to the folder of the first one.
 type file struct {
 	name string
-	text []byte
+	text []byte // in UTF-8, without a byte order mark
+	// hasMark means that the file on disk has a byte order mark.
+	hasMark bool
+}
+
+// contents returns the bytes of the file in the link. A byte order mark overrides the ENCODING of an IMPORT, so the
+// converted file needs one too.
+func (f file) contents() []byte {
+	if f.hasMark {
+		return append([]byte("\ufeff"), f.text...)
+	}
+	return f.text
 }
 
 func run(o *repl.Options, site string, paths []string) int {
@@ -100,13 +112,13 @@ func run(o *repl.Options, site string, paths []string) int {
 		if len(errs) > 0 {
 			return 2
 		}
-		if err := checkInputs(files, stmts); err != nil {
+		if err := checkInputs(files, stmts, o.Lessons); err != nil {
 			return fail(o, err)
 		}
 	}
 	link := fmt.Sprintf("%s#run=%s&format=%d", site, line, saveformat.Latest)
 	for _, f := range files {
-		link += "&file=" + escape(f.name) + ":" + pack(f.text)
+		link += "&file=" + escape(f.name) + ":" + pack(f.contents())
 	}
 	return o.Print(link + "\n")
 }
@@ -115,15 +127,16 @@ func readFiles(names []string) (files []file, err error) {
 	first, _ := filepath.Abs(names[0])
 	size := 0
 	for _, path := range names {
-		text, err := session.ReadScript(path)
+		src, err := session.ReadScript(path)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", path, paths.Cause(err))
 		}
-		text = textfile.Decode(text)
-		text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
+		text := bytes.ReplaceAll(textfile.Decode(src), []byte("\r\n"), []byte("\n"))
 		absolute, _ := filepath.Abs(path)
 		name, _ := filepath.Rel(filepath.Dir(first), absolute)
-		switch size += len(text); {
+		f := file{name: filepath.ToSlash(name), text: text, hasMark: hasByteOrderMark(src)}
+		size += len(f.contents())
+		switch {
 		case size > maxBytes:
 			return nil, fmt.Errorf("%s: a link can contain at most 1 MB", path)
 		case !filepath.IsLocal(name):
@@ -136,9 +149,14 @@ func readFiles(names []string) (files []file, err error) {
 			return nil, fmt.Errorf("%s:%d: a link can contain only UTF-8 text without control characters",
 				path, 1+bytes.Count(text[:at[0]], []byte("\n")))
 		}
-		files = append(files, file{filepath.ToSlash(name), text})
+		files = append(files, f)
 	}
 	return files, nil
+}
+
+func hasByteOrderMark(src []byte) bool {
+	startsWith := func(mark string) bool { return bytes.HasPrefix(src, []byte(mark)) }
+	return slices.ContainsFunc([]string{"\ufeff", "\xff\xfe", "\xfe\xff"}, startsWith)
 }
 
 // checkRubric returns an error unless the first of files, which was read from path, opens as an exercise.
@@ -147,7 +165,7 @@ func checkRubric(o *repl.Options, path string, files []file) error {
 	if err != nil {
 		return err
 	}
-	if err := checkInputs(files, rubric.Statements()); err != nil {
+	if err := checkInputs(files, rubric.Statements(), o.Lessons); err != nil {
 		return err
 	}
 	if err := rubric.CheckSavable(); err != nil {

@@ -22,8 +22,10 @@ func TestPageHasLatestFormat(t *testing.T) {
 func TestReadFiles(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, c := range []struct{ saved, want string }{
-		{"\ufeffGET é\r\n", "GET é\n"},
-		{"\xff\xfeG\x00E\x00T\x00", "GET"},
+		{"\ufeffGET é\r\n", "\ufeffGET é\n"},
+		{"GET é\r\n", "GET é\n"},
+		{"\xfe\xff\x00G\x00E\x00T", "\ufeffGET"},
+		{"\xff\xfeG\x00E\x00T\x00", "\ufeffGET"},
 		{"\n# \x1b[2J", "a.kv:2: a link can contain only UTF-8 text without control characters"},
 		{"# \xe9", "a.kv:1: this line is not UTF-8: save the file as UTF-8"},
 		{strings.Repeat("#", maxBytes+1), "a.kv: a link can contain at most 1 MB"},
@@ -35,7 +37,7 @@ func TestReadFiles(t *testing.T) {
 		if files, err := readFiles([]string{"a.kv"}); err != nil {
 			got = err.Error()
 		} else {
-			got = string(files[0].text)
+			got = string(files[0].contents())
 		}
 		if got != c.want {
 			t.Errorf("%.20q gives %.80q, want %q", c.saved, got, c.want)
