@@ -96,7 +96,11 @@ type Decision = check.Decision
 //	Range HistoryRange // the keys, unless Keys is set
 //	Keys  []string
 //	Sum   int64
+//	Skips func(CommittedValue) bool // if not nil, it selects the values that are left out of the sum
 type Invariant = check.Invariant
+
+// CommittedValue is the value that a transaction has committed for a key. Its fields are Txn, TS, Key and Value.
+type CommittedValue = check.CommittedValue
 
 // The levels of Verify and Check. CheckOwn checks each transaction at its own isolation level.
 const (

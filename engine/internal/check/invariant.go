@@ -12,6 +12,14 @@ type Invariant struct {
 	Range Range // the keys, unless Keys is set
 	Keys  []string
 	Sum   int64
+	// Skips, if not nil, reports whether a committed value is left out of the sum, as if its key were missing.
+	Skips func(CommittedValue) bool
+}
+
+// CommittedValue is the value that a transaction has committed for a key at a timestamp.
+type CommittedValue struct {
+	Txn, TS    uint64
+	Key, Value string
 }
 
 func (inv *Invariant) covers(key string) bool {
@@ -58,11 +66,24 @@ func NewMonitor(v Invariant) *Monitor {
 // AddWrite adds a write of a transaction that committed at ts. The writes of each key must be added
 // in timestamp order; writes of different keys need not be.
 func (m *Monitor) AddWrite(txn, ts uint64, key, value string, deleted bool) {
-	if !m.covers(key) {
+	m.addAt(ts, CommittedValue{Txn: txn, TS: ts, Key: key, Value: value}, deleted)
+}
+
+// AddEarlierWrite is AddWrite for a write that precedes the run. It takes effect at timestamp 0, which spares the
+// monitor sorting such writes.
+func (m *Monitor) AddEarlierWrite(v CommittedValue, deleted bool) { m.addAt(0, v, deleted) }
+
+func (m *Monitor) addAt(ts uint64, v CommittedValue, deleted bool) {
+	if !m.covers(v.Key) {
 		return
 	}
-	c := change{ts: ts, txn: txn, key: key, from: m.current[key], to: amountOf(value, deleted)}
-	m.current[key] = c.to
+	isSkipped := !deleted && m.Skips != nil && m.Skips(v)
+	c := change{ts: ts, txn: v.Txn, key: v.Key, from: m.current[v.Key], to: amountOf(v.Value, deleted || isSkipped)}
+	// Unless it replaces a value that counts, a skipped value is no write of the invariant's keys.
+	if isSkipped && c.from == c.to {
+		return
+	}
+	m.current[v.Key] = c.to
 	m.apply(c.from, c.to)
 	i := len(m.changes)
 	for i > 0 && m.changes[i-1].ts > ts {

@@ -52,8 +52,9 @@ func (st *Store) addRecoveredVersions(m *check.Monitor) {
 	for _, d := range st.World.Shared.Directory.All() {
 		st.World.CommittedState(d.ID).Versions(d.Span, func(key string, v base.Version) {
 			if v.TS <= st.recoveredTS {
-				// The versions of a key come in order. Timestamp 0 spares the monitor sorting them.
-				m.AddWrite(uint64(v.Txn), 0, key, v.Value.Data, v.Value.Tombstone)
+				// The versions of a key come in order.
+				committed := check.CommittedValue{Txn: uint64(v.Txn), TS: uint64(v.TS), Key: key, Value: v.Value.Data}
+				m.AddEarlierWrite(committed, v.Value.Tombstone)
 			}
 		})
 	}

@@ -47,6 +47,10 @@ func (s *Server) sum(ctx context.Context, session string, v engine.Invariant) (*
 	rows, err := s.readUnrecorded(ctx, session, invariantQueries(v)...)
 	sum := new(big.Int)
 	for _, r := range rows {
+		// The database does not tell which transaction has written a value.
+		if v.Skips != nil && v.Skips(engine.CommittedValue{Key: r.Key, Value: r.Value}) {
+			continue
+		}
 		n, err := strconv.ParseInt(r.Value, 10, 64)
 		if err != nil {
 			return nil, driver.Errorf(engine.ErrNotInteger, "the value of %s is not an integer.", r.Key)
