@@ -2,10 +2,11 @@ package tui
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
+	"conclave/engine/protocol"
 	"conclave/tui/internal/scene"
-	"conclave/util/text/lazy"
 	"conclave/util/text/phrase"
 )
 
@@ -18,9 +19,6 @@ var spokenFates = map[string]string{
 	scene.Lost:    "lost",
 	scene.Refused: "not delivered, node down",
 }
-
-// drawnEntry matches an entry in the label of a Raft message, which names it as index/term.
-var drawnEntry = lazy.Regexp(`(\d+)/(\d+)`)
 
 // describeRaftView returns what the latest step has changed in the Raft view: its messages, and then the logs.
 func describeRaftView(s *scene.Scene) []string {
@@ -45,8 +43,7 @@ func describeRaftMessages(s *scene.Scene) (list []string) {
 	var broadcasts []broadcast
 	receivers := map[broadcast][]string{}
 	for _, m := range messages {
-		rpc := drawnEntry().ReplaceAllString(m.RPC, "index $1, term $2")
-		b := broadcast{m.From, cmp.Or(rpc, m.Words), m.Fate}
+		b := broadcast{m.From, spokenLabel(&m), m.Fate}
 		if receivers[b] == nil {
 			broadcasts = append(broadcasts, b)
 		}
@@ -62,4 +59,13 @@ func describeRaftMessages(s *scene.Scene) (list []string) {
 		list = append(list, sentence(b.from+" to "+phrase.And(receivers[b])+": "+b.words, spokenFates[b.fate]))
 	}
 	return list
+}
+
+// spokenLabel returns the label of a message, with words for an entry that the screen draws as index/term.
+func spokenLabel(m *scene.Message) string {
+	if m.Request.Kind == "" {
+		return cmp.Or(m.RPC, m.Words)
+	}
+	entry := fmt.Sprintf("index %d, term %d", m.Request.Entry.Index, m.Request.Entry.Term)
+	return protocol.MessageName(m.Kind) + " " + m.Request.Describe(entry)
 }

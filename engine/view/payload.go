@@ -85,6 +85,8 @@ type Payload struct {
 	Node string
 	// Raft is set in the trace event of a step-down, and of a repair of a follower's log.
 	Raft RaftFacts
+	// RaftRequest is set in a Raft message that names an entry.
+	RaftRequest RaftRequest
 
 	Sides List[List[string]] // of a partition: the nodes on each side
 	Link  Link               // of DROP, DUP and DELAY, with only that fault set

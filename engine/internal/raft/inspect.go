@@ -5,6 +5,7 @@ import (
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/wal"
+	"conclave/engine/view"
 )
 
 // Log is a replica's log at one moment. Later changes to the replica do not affect it.
@@ -53,19 +54,32 @@ func HeartbeatInterval(electionTimeout base.Time) base.Time {
 	return (electionTimeout + ticksPerElection - 1) / ticksPerElection
 }
 
-// Arguments formats the arguments or results of an RPC. An entry is identified as index/term.
-func Arguments(m Message) string {
+// RequestOf returns the arguments of a message that names an entry, and the zero value for any other message.
+func RequestOf(m Message) view.RaftRequest {
 	switch m := m.(type) {
 	case *AppendEntries:
-		prev, n := m.PrevLog, uint64(len(m.Entries))
-		switch n {
-		case 0:
-			return fmt.Sprintf("prev %d/%d, commit %d", prev.Index, prev.Term, m.LeaderCommit)
-		case 1:
-			return fmt.Sprintf("prev %d/%d, entry #%d", prev.Index, prev.Term, prev.Index+1)
+		return view.RaftRequest{
+			Kind: view.MsgAppendEntries, Entry: view.EntryID{Index: m.PrevLog.Index, Term: m.PrevLog.Term},
+			NumEntries: uint64(len(m.Entries)), LeaderCommit: m.LeaderCommit,
 		}
-		return fmt.Sprintf("prev %d/%d, entries #%d–#%d", prev.Index, prev.Term, prev.Index+1,
-			prev.Index+n)
+	case *InstallSnapshot:
+		return view.RaftRequest{
+			Kind: view.MsgInstallSnapshot, Entry: view.EntryID{Index: m.Snapshot.Index, Term: m.Snapshot.Term},
+		}
+	case *RequestVote:
+		return view.RaftRequest{
+			Kind: view.MsgRequestVote, Entry: view.EntryID{Index: m.LastLog.Index, Term: m.LastLog.Term}, Term: m.Term,
+		}
+	}
+	return view.RaftRequest{}
+}
+
+// Arguments formats the arguments or results of an RPC. An entry is identified as index/term.
+func Arguments(m Message) string {
+	if request := RequestOf(m); request.Kind != "" {
+		return request.Describe(fmt.Sprintf("%d/%d", request.Entry.Index, request.Entry.Term))
+	}
+	switch m := m.(type) {
 	case *AppendEntriesReply:
 		switch {
 		case m.Uninitialized:
@@ -76,10 +90,6 @@ func Arguments(m Message) string {
 			return fmt.Sprintf("term %d", m.Term)
 		}
 		return fmt.Sprintf("ok, match %d", m.Index)
-	case *InstallSnapshot:
-		return fmt.Sprintf("up to %d/%d", m.Snapshot.Index, m.Snapshot.Term)
-	case *RequestVote:
-		return fmt.Sprintf("term %d, last %d/%d", m.Term, m.LastLog.Index, m.LastLog.Term)
 	case *RequestVoteReply:
 		return choose(m.Granted, "yes", "no: "+m.Reason)
 	}

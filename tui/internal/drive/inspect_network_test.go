@@ -109,6 +109,7 @@ func (in *inspection) wantMessage(e *engine.TraceView) scene.Message {
 		Sent:      time.Duration(min(e.Time, in.c.Now())),
 		At:        time.Duration(e.Time),
 		Arguments: e.Raft,
+		Request:   e.Payload.RaftRequest,
 		RPC:       onlyIf(e.Raft != "", protocol.MessageName(e.MessageType())+" "+e.Raft),
 	}
 	switch e.EventKind() {
@@ -133,6 +134,7 @@ func (in *inspection) wantMessage(e *engine.TraceView) scene.Message {
 		m.Changed = m.Changed || send.Seq >= in.s.NewFrom
 		if m.Kind == view.MsgHeartbeat && in.followsRequest(send) {
 			m.RPC = "Heartbeat for ReadIndex"
+			m.Request = view.RaftRequest{}
 		}
 	}
 	return m

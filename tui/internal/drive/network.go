@@ -83,6 +83,7 @@ func (b *sceneBuilder) message(v *engine.TraceView) scene.Message {
 		Range:     v.Range,
 		Kind:      v.MessageType(),
 		Arguments: v.Raft,
+		Request:   v.Payload.RaftRequest,
 		Fate:      messageFates[v.EventKind()],
 		Changed:   v.EventKind() != engine.TraceSend,
 	}
@@ -102,6 +103,7 @@ func (b *sceneBuilder) message(v *engine.TraceView) scene.Message {
 		m.Changed = m.Changed || send.Seq >= b.driver.action.firstSeq
 		if isReadIndex(b.trace, b.traceIndex(send.Seq)) {
 			m.RPC = scene.ReadIndexRound
+			m.Request = view.RaftRequest{}
 		}
 	}
 	return m

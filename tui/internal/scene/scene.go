@@ -202,6 +202,8 @@ type Message struct {
 
 	Kind      string // a Msg constant of package view
 	Arguments string // the part of RPC after the name
+	// Request has those arguments as data, if RPC names an entry.
+	Request view.RaftRequest
 	// Labels has alternatives for an arrow on which Words does not fit, longest first.
 	Labels view.List[string]
 	// IsRejection means that it rejects an entry or denies a vote. It is set only in Raft.Finished.
