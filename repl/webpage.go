@@ -24,6 +24,7 @@ type pageLesson struct {
 
 	lesson  webpage.Lesson
 	view    webpage.View
+	results []webpage.Sentence // of the current step
 	score   quiz.Score
 	hasRead bool // the student has already asked for the next step
 
@@ -68,7 +69,9 @@ func hasBlankLine(lines []string, from, to int) bool {
 
 func (p *pageLesson) show() {
 	p.view.Lesson = &p.lesson
-	p.view.Batch = p.lesson.Step
+	p.view.Results = webpage.Texts(p.results)
+	webpage.Current.Announce(p.results, false)
+	p.view.Announcement = webpage.Current.Announcement()
 	p.view.Nodes = webpage.Current.DescribeNodes()
 	if p.hasDiverged {
 		p.view.Account = latestAccount(p.runner.sess.Load())
@@ -122,7 +125,10 @@ func (p *pageLesson) beforeStatement(st lang.Statement) {
 		p.runner.pause()
 	}
 	p.lesson.Step++
-	p.lesson.Caption, p.view, p.hasRead = nil, webpage.View{}, false
+	p.lesson.Caption = nil
+	p.view = webpage.View{}
+	p.results = nil
+	p.hasRead = false
 }
 
 // handleResult adds a result to the panel, and reports whether the terminal should leave it out.
@@ -147,7 +153,10 @@ func (p *pageLesson) handleResult(res *session.Result) bool {
 		printer := new(Text)
 		printer.IsLinear = true
 		text := strings.TrimSpace(string(printer.Append(nil, res)))
-		p.view.Results = append(p.view.Results, res.Session+" ran "+res.Statement+": "+text)
+		type position struct{ step, index int }
+		p.results = append(p.results, webpage.Sentence{
+			Text: res.Session + " ran " + res.Statement + ": " + text, Subject: position{p.lesson.Step, len(p.results)},
+		})
 		return false
 	}
 	return true

@@ -22,11 +22,15 @@ type pageModel struct {
 	page    *webpage.Page
 	welcome *welcome // nil on the other pages
 
-	// revision and batch are those of webpage.View. The fields below are what they have last counted.
+	// revision is that of webpage.View, and batch changes when the results are those of another step. The
+	// fields below are what they have last counted.
 	revision, batch int
 	results         []*result.Result
 	lastTable       *result.Result
 	jobState        string
+
+	// shownRevision is the revision of the latest view.
+	shownRevision int
 }
 
 func newPageModel(m *model, page *webpage.Page) *pageModel {
@@ -229,9 +233,7 @@ func (p *pageModel) View() tea.View {
 	s := p.dash.displayedScene()
 	p.countNewResults(s)
 	view := p.panelView(s)
-	if search := p.dash.describeSearch(); search != "" {
-		view.Results = []string{search}
-	}
+	p.addResults(&view, s)
 	if p.dash.isInCounterexample() && view.Lesson != nil {
 		view.Lesson.Counterexample = p.dash.suspended.script
 		back := webpage.Button{Label: "Return to your cluster", Action: webpage.Action{Name: "quit"}}

@@ -11,7 +11,6 @@ import (
 	"conclave/repl/course/syllabus"
 	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
-	"conclave/repl/result"
 	"conclave/repl/session"
 	"conclave/tui/internal/drive"
 	"conclave/tui/internal/scene"
@@ -32,35 +31,20 @@ func (p *pageModel) panelView(s *scene.Scene) webpage.View {
 	hasSelection := p.dash.selectedCard() >= 0 || p.dash.ui.Focus != defaultFocus
 	// The welcome plays a line of its own.
 	hasUserLineInFlight := p.dash.hasLineInFlight() && p.welcome == nil
-	latestEvent := screen.StopSentence(s)
-	note := cmp.Or(p.dash.prompt.partitionOrClockNote(), latestEvent)
 	view := webpage.View{
-		Results:     describeResults(s, note),
 		Nodes:       describeNodes(s),
 		Overlay:     p.describeOverlay(),
 		Revision:    p.revision,
-		Batch:       p.batch,
 		IsDashboard: true,
 		IsPlaying:   s.Mode == scene.Playing,
 		// Unless the dashboard uses tab, that key moves the browser's focus.
 		UsesTab: p.dash.isEditing() || hasSelection || hasUserLineInFlight,
-	}
-	if loadState := p.describeLoad(); loadState != "" {
-		view.Results = append(view.Results, loadState)
-	}
-	// A screen reader announces the results, and cannot see the header.
-	if len(view.Results) > 0 {
-		view.Results = append(view.Results, describeMissingRule(s)...)
 	}
 	// Without a selection, the welcome offers only its own choices.
 	if p.welcome == nil || hasSelection {
 		view.Buttons = p.panelButtons()
 	}
 	account := s.Step.Facts.Account
-	// The key e shows the steps of the account.
-	if account != nil && p.dash.ui.State.ShowsSteps {
-		view.Results = append([]string{account.InWords().Text()}, view.Results...)
-	}
 	switch {
 	case p.welcome != nil:
 		// Typing leaves the guided transfer for the prompt.
@@ -189,66 +173,6 @@ func DescribeNodes(s *session.Sessions) []string {
 func sentence(clauses ...string) string {
 	clauses = slices.DeleteFunc(clauses, func(c string) bool { return c == "" })
 	return strings.TrimSuffix(strings.TrimSpace(strings.Join(clauses, ", ")), ".") + "."
-}
-
-// describeResults returns the results of the latest step, its Raft messages, pictures and tables, the waiting
-// sessions, the alarms, the warnings and a note. An Answer is the short form of a result, such as "committed @7".
-func describeResults(s *scene.Scene, note string) (list []string) {
-	facts := &s.Step.Facts
-	for _, r := range s.Step.Results {
-		switch {
-		case !r.IsNew:
-			// Results also has the results of earlier steps.
-		case r.IsShownAbove:
-			// The sentences of its output follow.
-			list = append(list, sentence(r.Session+" ran "+r.Statement))
-		default:
-			list = append(list, sentence(r.Session+" ran "+r.Statement+": "+r.Answer, r.Detail))
-		}
-	}
-	list = append(list, describeRaftView(s)...)
-	for _, r := range facts.PictureResults {
-		if !slices.Contains(s.Step.Tables, r) {
-			list = append(list, describeOutput(r))
-		}
-	}
-	for _, r := range s.Step.Tables {
-		list = append(list, describeOutput(r))
-	}
-	for _, client := range s.Sessions {
-		if slices.Contains(s.Step.Waiting, client.Name) {
-			wait := client.Name + " is at " + client.Statement + ": " + client.Answer
-			list = append(list, sentence(wait, client.More))
-		}
-	}
-	for _, alarm := range s.Alarms {
-		list = append(list, sentence(cmp.Or(alarm.LinearWords, alarm.Words)))
-	}
-	// The failures of a paste are among the warnings.
-	for _, warning := range facts.Warnings {
-		list = append(list, sentence("Warning: "+warning))
-	}
-	if facts.Fix != "" {
-		list = append(list, "Fix: "+facts.Fix)
-	}
-	if s.Notice != "" || note != "" {
-		list = append(list, sentence(s.Notice, note))
-	}
-	return list
-}
-
-// describeOutput returns the output of a result as linear text, as the prompt prints it.
-func describeOutput(r *result.Result) string {
-	// Prose is wrapped to width. The row of a table is not, and is cut only if it has a very long value.
-	const width, maxRowWidth, maxLines = 200, 2000, 200
-	lines := screen.LinearLines(r, width)
-	if numOmitted := len(lines) - maxLines; numOmitted > 0 {
-		lines = append(lines[:maxLines], "Not read: "+phrase.Count(numOmitted, "more line")+".")
-	}
-	for i, line := range lines {
-		lines[i] = phrase.Cut(line, maxRowWidth)
-	}
-	return strings.Join(lines, "\n")
 }
 
 // describeMissingRule returns a sentence on the rule that the cluster leaves out, or nil.

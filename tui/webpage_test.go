@@ -211,7 +211,7 @@ func TestPageGetsNoPlaceUntilItIsRestored(t *testing.T) {
 func TestPanelFollowsALoad(t *testing.T) {
 	p := newPageHarness(t, "# steps: paragraphs\nGET a\n\nPUT a 1\nLOAD transfer FOR 2s\n", webpage.Page{})
 	p.press("space")
-	before := p.panel()
+	p.panel()
 	p.ticks = 0
 	p.press("space")
 	running := p.panel()
@@ -219,8 +219,8 @@ func TestPanelFollowsALoad(t *testing.T) {
 	paused := p.panel()
 	checkRule(t, "the start", running.Results[1:], "[The LOAD is running. Space pauses it.]")
 	checkRule(t, "the pause", paused.Results[1:], "[The LOAD is paused.]")
-	checkRule(t, "a pause is a revision", paused.Revision != running.Revision, true)
-	checkRule(t, "only a step is a batch", before.Batch != running.Batch && running.Batch == paused.Batch, true)
+	checkRule(t, "the announcement of the start", running.Announcement.Text, strings.Join(running.Results, " "))
+	checkRule(t, "the announcement of the pause", paused.Announcement.Text, "The LOAD is paused.")
 }
 
 func TestPanelDoesNotSayThatOutputIsAbove(t *testing.T) {
@@ -420,8 +420,9 @@ func TestSentencesAboutAStep(t *testing.T) {
 		{"saved", "held", " saved, held."},
 	} {
 		s.Notice = c[0]
-		checkRule(t, "new results, waits, alarms and notes",
-			strings.Join(describeResults(s, c[1]), " "), want+c[2])
+		var sentences stepSentences
+		sentences.addScene(s, c[1])
+		checkRule(t, "new results, waits, alarms and notes", strings.Join(webpage.Texts(sentences.list), " "), want+c[2])
 	}
 }
 

@@ -23,8 +23,8 @@ var patches = map[string]string{
 // without inlining, which makes the download an eighth smaller, and the start quicker.
 var inlined = []string{"runtime", "internal/...", "github.com/tidwall/..."}
 
-// inlinedInEngine has the small packages below engine/internal that every transaction runs through. With the large
-// ones, such as node and participant, the download would exceed 10 MB.
+// inlinedInEngine has the small packages below engine/internal that every transaction runs through. The large
+// ones, such as node and participant, are left out to keep the download small.
 var inlinedInEngine = []string{"base", "codec", "mvcc", "sim"}
 
 // experiments turns off a part of Go that is quicker but larger than what it replaces. A first visit may

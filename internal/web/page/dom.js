@@ -53,7 +53,7 @@ export function onPress(/** @type {HTMLElement} */ target, /** @type {() => void
 }
 
 /** @param {Action} action */
-export const newButton = ({ label, run }) => onPress(create("button", {}, label), run);
+export const newButton = ({ label, run, isPlain }) => onPress(create("button", isPlain ? { className: "plain" } : {}, label), run);
 
 /** Reports whether the page may take the focus. In a frame, the page around it may be in use. */
 export const mayFocus = () => window.top === window || document.hasFocus();

@@ -5,6 +5,8 @@ import { workOnLinks } from "./earlier.js";
 import { site } from "./program.js";
 import { exerciseOf, readWork, storage } from "./storage.js";
 
+/** @typedef {{ fragment: string, args: string[], alternatives?: import("./earlier.js").Alternatives | undefined }} Running */
+
 const dialog = element("menu", HTMLDialogElement);
 
 export const finishedLessons = () => storage.get("history.lessons").split("\n").filter(Boolean);
@@ -26,9 +28,9 @@ const group = (heading, items) =>
 
 /**
  * Lists the lessons, the exercises and the stored work, with the student's progress.
- * @type {(running: { fragment: string, args: string[] }, offerWork: (work: StoredWork) => void) => Promise<void>}
+ * @type {(running: Running, offerWork: (work: StoredWork) => void) => Promise<void>}
  */
-async function fillMenu({ fragment, args }, offerWork) {
+async function fillMenu({ fragment, args, alternatives }, offerWork) {
   const index = await site;
   const finished = finishedLessons();
   const lessonItem = (/** @type {Entry} */ lesson) => item(lessonLink(lesson.name), lesson,
@@ -40,16 +42,17 @@ async function fillMenu({ fragment, args }, offerWork) {
     const name = file && file !== heading ? `${file}, ${date}` : date;
     return item(work.link ?? "", { title: heading, name }, work.score, work.link === fragment);
   });
+  const otherWork = alternatives?.choices.length ? [newButton({ label: "Continue other work here", run: () => alternatives.list() })] : [];
   const courses = index.courses.map(({ name, lessons }) => group(name, lessons.map(lessonItem)));
   part("entries").replaceChildren(
     ...courses.slice(0, 1), // the core, after which the exercises are in view without scrolling
     group("Exercises", index.exercises.map(exerciseItem)),
     ...courses.slice(1),
-    group("Your work", [item("run=", { title: "Your own session" }, "", args.length === 0), ...linkItems]));
+    group("Your work", [item("run=", { title: "Your own session" }, "", args.length === 0), ...linkItems, ...otherWork]));
 }
 
 /**
- * @param {() => { fragment: string, args: string[] }} running
+ * @param {() => Running} running
  * @param {(work: StoredWork) => void} offerWork handles the choice of work that has no link
  */
 export function connectMenu(running, offerWork) {

@@ -4,8 +4,8 @@
 import { button, element, newButton, onPress } from "./dom.js";
 
 /**
- * A hint is obsolete after the user's next statement, and an offer of work after the next write. The others end
- * with the state that they describe.
+ * A hint is obsolete after the user's next statement. An offer of work stays until the user takes or closes it. The
+ * others end with the state that they describe.
  * @typedef {"hint" | "offer" | "storage" | "end"} Topic
  */
 
@@ -45,4 +45,11 @@ export async function copy(text, what, actions = []) {
   if (!isCopied) element("link", HTMLTextAreaElement).select();
 }
 
-onPress(button("close"), () => dismiss(latestTopic()));
+/** @param {(topic: Topic) => void} onClosed is called when the user has closed a notice */
+export function connectNotices(onClosed) {
+  onPress(button("close"), () => {
+    const topic = latestTopic();
+    dismiss(topic);
+    onClosed(topic);
+  });
+}

@@ -3,14 +3,14 @@
 
 import { button, element, mayFocus, messageOf, onPress, part } from "./dom.js";
 import { allowDownloads, download, offerDownload } from "./downloads.js";
-import { choiceOf, findEarlierWork, offerEarlierWork } from "./earlier.js";
+import { Alternatives, findEarlierWork } from "./earlier.js";
 import { showExercise } from "./exercise.js";
 import { decodeLink, encodeLink, latestFormat, splitStep } from "./link.js";
 import { connectMenu, exerciseLink, finishedLessons, offerNextLesson } from "./menu.js";
-import { copy, dismiss, notify } from "./notices.js";
+import { connectNotices, copy, dismiss, notify } from "./notices.js";
 import { connectPanel, resetPanel, showView } from "./panel.js";
 import { program, site } from "./program.js";
-import { hasWrites, places, readWork, slotOf, storage, Work } from "./storage.js";
+import { places, readWork, slotOf, storage, Work } from "./storage.js";
 import { fit, followOutput, isDashboard, prefersLight, reset, terminal, touchScreen, usesTab } from "./terminal.js";
 import { offerSession } from "./welcome.js";
 
@@ -27,10 +27,14 @@ let running = { fragment: "", args: /** @type {string[]} */ ([]) };
 let fragmentOfStart = "";
 /** @type {Work | undefined} nothing for a lesson */
 let work;
+/** @type {Alternatives | undefined} to that work */
+let alternatives;
 /** @type {(() => void) | undefined} ends a wait for the program to report its work */
 let onWorkReported;
 /** @type {Files} added and saved files, which a new start keeps */
 const userFiles = new Map();
+/** @type {Map<string, string>} for each of those files, the fragmentOfStart at which it arrived */
+const fileOrigins = new Map();
 /** @type {Run | undefined} the running exercise, with the files that its rubric may need */
 let exercise;
 /** @type {Exercise | undefined} its task and its points */
@@ -89,7 +93,7 @@ async function start({ keepsPlace = false, prefersLinkedStep = false } = {}) {
   history.replaceState("visited", "");
   const isWelcome = running.fragment === "";
   const reducesMotion = matchMedia("(prefers-reduced-motion: reduce)").matches;
-  work = task = undefined;
+  work = alternatives = task = undefined;
   typeahead = "";
   allowDownloads(0);
   dismiss("hint", "offer", "storage", "end");
@@ -118,6 +122,7 @@ async function start({ keepsPlace = false, prefersLinkedStep = false } = {}) {
     offerNextLesson(index);
     const { "session.kv": storedScript = "", ...attachments } = openWork(slot, earlier);
     const linkFiles = [...run.files.keys()];
+    const ownFiles = new Map([...userFiles].filter(([name]) => fileOrigins.get(name) === fragmentOfStart && !(name in attachments)));
     run.files = new Map([...encodeFiles(index.files), ...userFiles, ...run.files, ...encodeFiles(attachments)]);
     const state = Object.fromEntries(["history", "history.lessons"].map((name) => [name, storage.get(name)]));
     const linkedPlace = takeLinkedPlace(run);
@@ -127,7 +132,8 @@ async function start({ keepsPlace = false, prefersLinkedStep = false } = {}) {
     fit();
     send({ type: "theme", isLight: prefersLight.matches });
     send({
-      type: "start", program: compiled, run, linkFiles, size: size(), state, work: script, place, isWelcome, reducesMotion,
+      type: "start", program: compiled, run, linkFiles, ownFiles, size: size(), state, work: script, place, isWelcome,
+      reducesMotion,
     });
     const early = typeahead;
     typeahead = undefined;
@@ -170,47 +176,45 @@ const encodeFiles = (texts) => new Map(Object.entries(texts).map(([name, text]) 
 
 /**
  * Keeps the work in a slot from now on, and returns the files of the work to continue.
- * @type {(slot: string, earlier: LinkedWork[]) => Record<string, string>}
+ * @type {(slot: string, earlier: import("./earlier.js").EarlierWork[]) => Record<string, string>}
  */
 function openWork(slot, earlier) {
   work = slot ? Work.open(slot, running.fragment, start) : undefined;
-  const hasEarlier = earlier.length > 0;
-  if (hasEarlier && !hasWrites(work?.latest) && !hasWrites(work?.discarded)) {
-    offerEarlierWork(earlier, adopt);
-  } else if (work?.discarded) {
-    offerUndo("You have started again.", work.discarded, hasEarlier ? [choiceOf(earlier, adopt)] : []);
-  } else if (work?.latest) {
-    notify("hint", "Your earlier work is restored.");
-  }
+  alternatives = work && new Alternatives(work, earlier, adopt);
+  const hasOffer = alternatives?.offer();
+  if (work?.latest && !hasOffer) notify("hint", "Your earlier work is restored.");
   return work?.latest?.files ?? {};
 }
 
 /** Offers work from the menu whose link is unknown. */
 function offerUnlinkedWork(/** @type {StoredWork} */ other) {
   const save = { label: "Download that work", run: () => encodeFiles(other.files).forEach((data, name) => download(name, data)) };
-  const adoption = { label: "Continue it here", run: () => void adopt(other) };
+  const adoption = { label: "Continue it here", run: () => adopt(other), isPlain: true };
   notify("hint", "The link of that work was not stored.", work ? [adoption, save] : [save]);
 }
 
 /** Starts with other work, and offers to return to the work that it replaces. */
-async function adopt(/** @type {StoredWork} */ other) {
-  /** @type {StoredWork | undefined} */
-  let replaced;
-  const isStarted = await restartWith((current) => {
-    replaced = current.discarded ?? current.latest;
+function adopt(/** @type {StoredWork} */ other) {
+  void restartWith((current) => {
+    current.offer = current.latest ? "replaced" : "closed";
     current.replace(other);
   });
-  if (!isStarted || !replaced) return;
-  dismiss("hint");
-  offerUndo("That work has replaced what was here.", replaced);
+}
+
+/** Starts without work, and offers to return to it. */
+function startAgain() {
+  void restartWith((current) => {
+    current.offer = "restarted";
+    current.replace(undefined);
+  });
 }
 
 /**
- * Changes the work in the slot, and starts the program again. It reports whether that work is running.
+ * Changes the work in the slot, and starts the program again.
  * @param {(current: Work) => void} change
  */
 async function restartWith(change) {
-  if (isReplacingWork) return false;
+  if (isReplacingWork) return;
   isReplacingWork = true;
   const current = work;
   await awaitWork();
@@ -219,17 +223,10 @@ async function restartWith(change) {
     await start();
   }
   isReplacingWork = false;
-  return work === current;
-}
-
-/** @type {(report: string, replaced: StoredWork, others?: Action[]) => void} */
-function offerUndo(report, replaced, others = []) {
-  const undo = { label: "Undo", run: () => void restartWith((current) => current.replace(replaced)) };
-  notify("offer", report, [undo, ...others]);
 }
 
 const offers = {
-  restart: { label: "Start again", run: () => { void restartWith((current) => current.discard()); } },
+  restart: { label: "Start again", run: startAgain },
   resume: { label: "Continue", run: () => { void start(); } },
   reload: { label: "Reload", run: () => location.reload() },
   prompt: { label: "Open the prompt", run: () => open(promptLink) },
@@ -274,7 +271,7 @@ function receive(message) {
       });
     }
     case "file":
-      userFiles.set(message.name, message.data);
+      keepFile(message.name, message.data);
       return offerDownload(message.name.replace(/.*\//, ""), message.data);
     case "state":
       if (message.name === "history") return storage.set(message.name, message.text);
@@ -302,14 +299,9 @@ function receive(message) {
 }
 
 /** @param {FromWorker & { type: "work" }} message */
-function storeWork(message) {
-  const { files, error, hasNewWrite } = message;
-  if (error) return work?.fail(error);
-  /** @type {StoredWork | undefined} */
-  const reported = "session.kv" in files ? { version: 1, files, score: score(), onlyReads: !message.hasWrites } : undefined;
-  if (!hasNewWrite) return work?.update(reported);
-  dismiss("offer");
-  work?.replace(reported);
+function storeWork({ files, error }) {
+  if (error) work?.fail(error);
+  else work?.update("session.kv" in files ? { version: 1, files, score: score() } : undefined);
 }
 
 const score = () => (task?.isGraded ? `${task.score}/${task.maxScore}` : (work?.latest?.score ?? ""));
@@ -395,6 +387,12 @@ async function copySessionLink({ files, error }) {
   await copy(url.href, "link to this session");
 }
 
+/** @type {(name: string, data: Uint8Array<ArrayBuffer>) => void} */
+function keepFile(name, data) {
+  userFiles.set(name, data);
+  fileOrigins.set(name, fragmentOfStart);
+}
+
 /** @param {File[]} files */
 async function addFiles(files) {
   const remarks = [];
@@ -406,7 +404,7 @@ async function addFiles(files) {
       continue;
     }
     const data = new Uint8Array(buffer);
-    userFiles.set(name, data);
+    keepFile(name, data);
     send({ type: "file", name, data });
     const quoted = /^[\w.-]+$/.test(name) ? name : JSON.stringify(name);
     remarks.push(`Added ${name}. Try: ${/\.[ct]sv$/i.test(name) ? "IMPORT" : "SOURCE"} ${quoted}`);
@@ -477,7 +475,10 @@ const actions = {
 };
 for (const [id, action] of Object.entries(actions)) onPress(button(id), action);
 connectPanel(act);
-connectMenu(() => running, offerUnlinkedWork);
+connectMenu(() => ({ ...running, alternatives }), offerUnlinkedWork);
+connectNotices((topic) => {
+  if (topic === "offer" && work) work.offer = "closed";
+});
 // These buttons are in view while xterm.js loads, when a press would be lost.
 for (const each of document.querySelectorAll("nav button, #tools button")) each.removeAttribute("disabled");
 addEventListener("dragover", (event) => event.preventDefault());

@@ -25,8 +25,8 @@ let shown = {};
 /** The step of the lesson, and that at which Next was last pressed. */
 const steps = { shown: 0, pressedAt: -1 };
 
-/** What a screen reader has been given of the latest view that was not quiet. */
-const announced = { revision: 0, batch: 0, overlay: "", results: /** @type {string[]} */ ([]) };
+/** What a screen reader has been given: the overlay with its revision, and the number of the announcement at a step. */
+const announced = { revision: 0, overlay: "", number: 0, step: 0 };
 
 /** Returns words that a phone has no room for. */
 const wide = (/** @type {string} */ text) => create("span", { className: "wide" }, text);
@@ -46,6 +46,7 @@ function drawTitle() {
 export function resetPanel(/** @type {Mode} */ next) {
   own.mode = next;
   shown = {};
+  announced.number = 0;
   showTitle(titles[next]);
   for (const id of ["task", "points", "criteria", "related"]) fill(id);
   arrangePanel();
@@ -162,36 +163,25 @@ export function showView(view) {
 }
 
 /**
- * Makes a screen reader speak the overlay, or else the results that it has not spoken in this step. During
- * playback it speaks only when a statement has a new result, and not at each message.
+ * Makes a screen reader speak a new overlay, or else a new announcement.
  * @param {View} view
  */
-function announce({ overlay, results = [], revision = 0, batch = 0, isPlaying, isWelcome }) {
-  const isNew = revision !== announced.revision;
+function announce({ overlay, announcement, lesson, revision = 0 }) {
   const overlayText = overlay?.join(" ") ?? "";
-  if (overlayText && (isNew || overlayText !== announced.overlay)) speak(overlayText);
-  announced.overlay = overlayText;
-  announced.revision = revision;
-  if (overlayText || isWelcome || (isPlaying && !isNew)) return;
-
-  const added = without(results, batch === announced.batch ? announced.results : []);
-  if (added.length > 0 || results.length === 0) speak(added.join(" "));
-  announced.batch = batch;
-  announced.results = results;
+  const step = lesson?.step ?? 0;
+  if (overlayText && (revision !== announced.revision || overlayText !== announced.overlay)) {
+    speak(overlayText);
+  } else if (announcement && announcement.number > announced.number) {
+    speak(announcement.text);
+    announced.number = announcement.number;
+  } else if (step !== announced.step) {
+    fill("announcement"); // it is about another step
+  }
+  Object.assign(announced, { revision, overlay: overlayText, step });
 }
 
 /** A new element is spoken even if it has the text of the old one. */
 const speak = (/** @type {string} */ text) => part("announcement").replaceChildren(create("span", {}, text));
-
-/**
- * Returns the sentences without one occurrence of each of the others.
- * @type {(sentences: string[], others: string[]) => string[]}
- */
-function without(sentences, others) {
-  const rest = [...sentences];
-  for (const other of others) if (rest.includes(other)) rest.splice(rest.indexOf(other), 1);
-  return rest;
-}
 
 /** Keeps the account's first sentence at the top of the panel, if that leaves room for a few lines of its steps. */
 function pinSummary() {

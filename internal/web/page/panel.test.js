@@ -479,6 +479,18 @@ test("the step, the way to the choices, a table, and results during Play are ann
   await hears(/node n3; record COMMIT/);
 });
 
+test("a question and its answer announce nothing of an earlier step", async () => {
+  const { page, says, press } = await visit("#run=dash+raft-logs+--step+5");
+  await says("Step 5 of");
+  await page.locator("#announcement", { hasText: "main ran WHY r1" }).waitFor({ state: "attached" });
+  const hears = await listen(page);
+  await press("Next");
+  await press("two");
+  const spoken = await hears(/Right: two/);
+  await press("Next");
+  assert.doesNotMatch(spoken + await hears(/main ran LEAD ON n2/), /ran WHY|clock is held/);
+});
+
 test("a LOAD is announced when it starts and pauses, and no result is announced twice", async () => {
   const script = "# steps: paragraphs\nPUT a 1\n\nAFTER 100ms PUT b 1\nAFTER 200ms PUT c 1\nLOAD transfer FOR 50m\nWHY\n";
   const { page, says } = await visit(`#run=dash+a.kv+--step+1&file=a.kv:${packed(script)}`);

@@ -140,3 +140,11 @@ test("a download is graded on a set-up that has been corrected since", async () 
   rubric(20);
   assert.equal(JSON.parse(native(["grade", "--rubric", "bob.kv", "--json", "download.kv"])).score, 3);
 });
+
+test("a link imports a file in UTF-16 as the program does", async () => {
+  writeFileSync(join(scratch, "u.csv"), Buffer.from("\ufeffid,name\r\n1,Zoë\r\n2,Åke\r\n", "utf16le"));
+  writeFileSync(join(scratch, "u.kv"),
+    "IMPORT u.csv INTO t ENCODING utf-16\n# submission\n# task (5 points): rows\nSELECT name FROM t WHERE id = 1; => Zoë\n");
+  await page.goto(native(["link", "u.kv", "u.csv", "--base", base]).trim());
+  await says("Points: 5 of 5");
+});

@@ -6,7 +6,9 @@
 //
 // The name "work.SLOT" holds the work on one exercise or session, as the JSON of a StoredWork (types.d.ts),
 // or "" after a new start. Every later build must open it: testdata/storage-*.json are samples.
-// "discarded.SLOT" holds the work before that new start in the same form, for Undo, until the next write.
+//
+// Work that a new start or other work has replaced stays in the same form, as "discarded.SLOT/TIME". Earlier builds
+// kept only one, as "discarded.SLOT". "offer.SLOT" holds an OfferState.
 
 import { dismiss, notify } from "./notices.js";
 
@@ -20,6 +22,9 @@ export const storage = {
   },
   set(/** @type {string} */ name, /** @type {string} */ text) {
     try { localStorage.setItem(prefix + name, text); } catch { /* see above */ }
+  },
+  remove(/** @type {string} */ name) {
+    try { localStorage.removeItem(prefix + name); } catch { /* see above */ }
   },
   names() {
     const nameOf = (/** @type {string} */ key) =>
@@ -39,22 +44,41 @@ export const places = {
 };
 
 /**
- * Returns the work in a slot, unless there is none, or a later build has written it in another format.
- * @param {string} slot
- * @param {"work" | "discarded"} kind
- * @returns {StoredWork | undefined}
+ * Returns the work under a name, unless there is none, or a later build has written it in another format.
+ * @type {(name: string) => StoredWork | undefined}
  */
-export function readWork(slot, kind = "work") {
+function parseWork(name) {
   try {
-    const work = JSON.parse(storage.get(`${kind}.${slot}`));
+    const work = JSON.parse(storage.get(name));
     return work.version === 1 && typeof work.files["session.kv"] === "string" ? work : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** Reports whether there is work with a statement that changes something. */
-export const hasWrites = (/** @type {StoredWork | undefined} */ work) => work !== undefined && !work.onlyReads;
+export const readWork = (/** @type {string} */ slot) => parseWork("work." + slot);
+
+/** Returns the names of the replaced work in a slot, or else in all slots. */
+function replacedNames(slot = "") {
+  const isInSlot = (/** @type {string} */ name) => !slot || name.split("/")[0] === "discarded." + slot;
+  return storage.names().filter((name) => name.startsWith("discarded.") && isInSlot(name) && storage.get(name));
+}
+
+/**
+ * Removes some names, and writes others. If it throws, it has changed nothing.
+ * @type {(texts: Map<string, string>, removed: string[]) => void}
+ */
+function writeAll(texts, removed) {
+  const before = new Map([...removed, ...texts.keys()].map((name) => [prefix + name, localStorage.getItem(prefix + name)]));
+  try {
+    for (const name of removed) localStorage.removeItem(prefix + name);
+    for (const [name, text] of texts) localStorage.setItem(prefix + name, text);
+  } catch (error) {
+    for (const key of before.keys()) localStorage.removeItem(key); // the old texts need the room
+    for (const [key, text] of before) if (text !== null) localStorage.setItem(key, text);
+    throw error;
+  }
+}
 
 /**
  * Returns the slot for the work on what a link runs, or "" for a lesson or a command, which have none.
@@ -81,7 +105,10 @@ export function exerciseOf(args, { exercises }) {
 }
 
 /** @type {(a: StoredWork | undefined, b: StoredWork | undefined) => boolean} */
-const isSameWork = (a, b) => a?.score === b?.score && JSON.stringify(a?.files) === JSON.stringify(b?.files);
+export const hasSameFiles = (a, b) => JSON.stringify(a?.files) === JSON.stringify(b?.files);
+
+/** @type {(a: StoredWork | undefined, b: StoredWork | undefined) => boolean} */
+const isSameWork = (a, b) => a?.score === b?.score && hasSameFiles(a, b);
 
 /** @type {Map<string, Work>} by slot. It outlasts the program, so a new start loses nothing that is not stored. */
 const opened = new Map();
@@ -92,8 +119,12 @@ export class Work {
   isPending = false;
   /** @type {StoredWork | undefined} the latest state */
   latest;
-  /** @type {StoredWork | undefined} the work before a new start, for Undo, until the next write */
-  discarded;
+  /** @type {StoredWork[]} replaced work that is not stored yet, latest first */
+  #unstored = [];
+  /** @type {string[]} the names of replaced work that the next write stores under another name */
+  #copies = [];
+  /** @type {OfferState | undefined} what this tab has set, which counts even if it could not be stored */
+  #offer;
   /** What the slot held when this tab last read or wrote it: its text, and its work. */
   #known = { text: "", work: /** @type {StoredWork | undefined} */ (undefined) };
   #hasFailed = false;
@@ -132,9 +163,27 @@ export class Work {
 
   #load() {
     this.latest = readWork(this.#slot);
-    if (this.#read() !== this.#known.text) this.discarded = undefined; // another tab may have written since
-    this.discarded ??= readWork(this.#slot, "discarded");
+    this.#copies = [];
     this.#known = { text: this.latest ? this.#read() : "", work: this.latest };
+  }
+
+  /** Returns the work that has been replaced in this slot, latest first. */
+  get replaced() {
+    const stored = replacedNames(this.#slot).flatMap((name) => parseWork(name) ?? []);
+    const all = [...this.#unstored, ...stored.sort((a, b) => (b.time ?? 0) - (a.time ?? 0))];
+    return all.filter((work, i) => !hasSameFiles(work, this.latest) && i === all.findIndex((other) => hasSameFiles(work, other)));
+  }
+
+  /** @returns {OfferState} */
+  get offer() {
+    const stored = /** @type {OfferState} */ (storage.get("offer." + this.#slot));
+    // Earlier builds stored no offer, and replaced work only at a new start.
+    return this.#offer ?? (stored || (this.replaced.length > 0 ? "restarted" : ""));
+  }
+
+  set offer(state) {
+    this.#offer = state;
+    storage.set("offer." + this.#slot, state);
   }
 
   /** Reports whether closing the page would lose something. */
@@ -148,18 +197,18 @@ export class Work {
     else this.overwrite();
   }
 
-  /** Empties the slot, and keeps its work in discarded. Starting again without a write keeps the work of the first time. */
-  discard() {
-    this.discarded ??= this.latest;
-    this.update(undefined);
-  }
-
   /**
-   * Is like update, and ends the chance to undo a new start.
+   * Is like update, and keeps the work that it replaces.
    * @param {StoredWork | undefined} work
    */
   replace(work) {
-    this.discarded = undefined;
+    const isCopy = (/** @type {string} */ name) => [work, this.latest].some((each) => each && hasSameFiles(each, parseWork(name)));
+    this.#copies.push(...replacedNames(this.#slot).filter(isCopy));
+    if (this.latest) {
+      const { files, score } = this.latest;
+      const time = Math.max(Date.now(), ...this.replaced.map((other) => (other.time ?? 0) + 1));
+      this.#unstored.unshift({ version: 1, files, score, time });
+    }
     this.update(work);
   }
 
@@ -167,22 +216,39 @@ export class Work {
   overwrite() {
     const origin = this.#slot.startsWith("link.") ? { link: this.#link, time: Date.now() } : {};
     const text = this.latest ? JSON.stringify({ ...this.latest, ...origin }) : "";
+    const changes = new Map([["work." + this.#slot, text]]);
+    for (const work of this.#unstored) changes.set(`discarded.${this.#slot}/${work.time}`, JSON.stringify(work));
     try {
-      localStorage.setItem(`${prefix}work.${this.#slot}`, text);
+      writeAll(changes, this.#copies);
+      this.#unstored = [];
+      this.#copies = [];
     } catch (error) {
       const isFull = error instanceof DOMException && error.name === "QuotaExceededError";
-      if (text !== this.#read()) return this.fail(`its storage is ${isFull ? "full" : "blocked"}.`);
+      if (isFull) return this.fail("its storage is full.", this.#waysToMakeRoom());
+      if (text !== this.#read()) return this.fail("its storage is blocked.");
     }
-    const discarded = this.discarded ? JSON.stringify(this.discarded) : "";
-    if (discarded !== storage.get("discarded." + this.#slot)) storage.set("discarded." + this.#slot, discarded);
     this.#known = { text, work: this.latest };
     this.#hasFailed = false;
     dismiss("storage");
   }
 
-  /** @param {string} reason */
-  fail(reason) {
-    if (!this.#hasFailed) notify("storage", `This browser cannot keep your work: ${reason} Before you leave, type SAVE mine.kv.`);
+  /** @returns {Action[]} */
+  #waysToMakeRoom() {
+    if (replacedNames().length === 0 && this.#unstored.length === 0) return [];
+    const run = () => {
+      for (const name of replacedNames()) storage.remove(name);
+      this.#unstored = [];
+      this.#hasFailed = false;
+      dismiss("offer");
+      this.overwrite();
+    };
+    return [{ label: "Delete all replaced work", run, isPlain: true }];
+  }
+
+  /** @type {(reason: string, actions?: Action[]) => void} */
+  fail(reason, actions = []) {
+    const advice = "Before you leave, type SAVE mine.kv.";
+    if (!this.#hasFailed) notify("storage", `This browser cannot keep your work: ${reason} ${advice}`, actions);
     this.#hasFailed = true;
   }
 

@@ -18,29 +18,34 @@ interface Site {
   files: Record<string, string>;
 }
 
-/** A button of a notice. */
-interface Action { label: string; run: () => void }
+/** A button of a notice. The first is highlighted, unless it is plain. */
+interface Action { label: string; run: () => void; isPlain?: boolean }
 
 /**
  * Work in local storage. files has the script session.kv, as SAVE writes it but without the set-up of an
  * exercise, and the files that it imports. score is like "7/10" in an exercise, and otherwise "". Work on a
  * link also has that link's fragment, and the time of its last change, unless the first release stored it.
- * onlyReads means that no statement changes anything; work that lacks the key counts as having a write.
+ * In replaced work, time is that of its replacement.
  */
-interface StoredWork {
-  version: 1; files: Record<string, string>; score: string; link?: string; time?: number; onlyReads?: boolean;
-}
+interface StoredWork { version: 1; files: Record<string, string>; score: string; link?: string; time?: number }
+
+/**
+ * What the page offers in a slot: work on other links (""), to undo a new start, to undo the choice of other work, or
+ * nothing.
+ */
+type OfferState = "" | "restarted" | "replaced" | "closed";
 
 /** Work on a link, with what names it for the student. file and date are "" if they are unknown. */
 interface LinkedWork { work: StoredWork; heading: string; file: string; date: string; hasLink: boolean }
 
-// The Go package repl/course/webpage documents the next eight types.
+// The Go package repl/course/webpage documents the next nine types.
 
 interface View {
   lesson?: Lesson; question?: Question; results?: string[]; nodes?: string[]; offers?: Offer[];
-  account?: Account; welcome?: Welcome; overlay?: string[]; revision?: number; batch?: number;
+  account?: Account; welcome?: Welcome; overlay?: string[]; revision?: number; announcement?: Announcement;
   isDashboard?: boolean; isPlaying?: boolean; isWelcome?: boolean; usesTab?: boolean;
 }
+interface Announcement { number: number; text: string }
 interface Offer { label: string; name: ActionName; text: string }
 interface Account { summary: string; steps?: string[]; rule: string; lesson: string; outcome: "" | "committed" | "aborted" }
 interface Welcome { caption?: string[]; choices?: Offer[]; hasStopped: boolean; balances: string }
@@ -65,6 +70,7 @@ type FromLoader =
 type ToWorker =
   | { type: "start"; program: WebAssembly.Module; run: Run; size: Size; state: Record<string, string>;
       linkFiles: string[]; // the names of those of the run's files that the link has brought
+      ownFiles?: Files; // the user's, which replace those of the link once the program reads input
       work?: string; place?: string; isWelcome?: boolean; reducesMotion?: boolean }
   | { type: "action"; name: ActionName; text: string }
   | { type: "saveAs"; file: string }
@@ -82,7 +88,7 @@ type FromWorker =
   | { type: "file"; name: string; data: Uint8Array<ArrayBuffer> }
   | { type: "state"; name: string; text: string }
   | { type: "saved"; files: Record<string, string>; error: string }
-  | { type: "work"; files: Record<string, string>; error: string; hasWrites?: boolean; hasNewWrite?: boolean }
+  | { type: "work"; files: Record<string, string>; error: string }
   | { type: "stored" } // all work is reported
   | { type: "view" | "exercise"; json: string } // of a View or an Exercise
   | { type: "open"; kind: "lesson" | "exercise"; name: string }

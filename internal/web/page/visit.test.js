@@ -101,6 +101,23 @@ function profileWith(/** @type {string} */ sample) {
   return newProfile({ storageState: { cookies: [], origins: [{ origin: new URL(base).origin, localStorage }] } });
 }
 
+/** Returns the labels of the notice's buttons that have the colour of the panel's primary button. */
+const highlighted = (/** @type {import("playwright-core").Page} */ page) => page.evaluate(() => {
+  const [primary, ...buttons] = [...document.querySelectorAll("#download, #actions button")];
+  const colour = (/** @type {Element | undefined} */ e) => e && getComputedStyle(e).backgroundColor;
+  return buttons.filter((each) => colour(each) === colour(primary)).map((each) => each.textContent);
+});
+
+/** Waits until the work in some slot has a text. */
+const awaitStored = (/** @type {import("playwright-core").Page} */ page, /** @type {string} */ text) =>
+  page.waitForFunction((part) => Object.entries(localStorage).some(([key, work]) => key.includes(":work.") && work.includes(part)), text);
+
+const fillStorage = (/** @type {import("playwright-core").Page} */ page) => page.evaluate(() => {
+  for (let size = 1 << 22; size > 0; size >>= 1) {
+    try { localStorage.setItem(`filler${size}`, "x".repeat(size)); } catch { /* it is nearly full */ }
+  }
+});
+
 const rubricLink = (/** @type {string} */ task) =>
   `#run=exercise+rubric.kv+--start&file=rubric.kv:${packed(`# ${task}\n# submission\n# task (7 points): a is 3\nGET a => 3\n`)}`;
 
@@ -126,7 +143,8 @@ test("work of the first format opens in each course, and no course changes that 
   await says("Points: 3 of 10");
 
   await page.goto(base + rubricLink("Set a to three."));
-  await notifies("another link");
+  await notifies("another link: “PUT a 3");
+  assert.deepEqual(await highlighted(page), []);
   await press("Continue it here");
   await says("Points: 7 of 7");
   await page.goto(base + rubricLink("Set a to tree."));
@@ -140,6 +158,7 @@ test("a corrected rubric offers the earlier work, and the menu lists the work on
   await shows("kv>");
   await enter("SELECT 6 * 7000;", "42000");
   assert.deepEqual(await page.locator("#actions button").allTextContents(), ["Continue it here"]);
+  assert.deepEqual(await highlighted(page), ["Continue it here"]);
   await press("Continue it here");
   await says("Points: 7 of 7");
   await press("Start again");
@@ -154,42 +173,44 @@ test("a corrected rubric offers the earlier work, and the menu lists the work on
   await says("another week");
 });
 
-test("a corrected rubric names the work that it offers, until the first write", async () => {
+test("a corrected rubric names the work that it offers, until the student takes or closes the offer", async () => {
   const { page, says, press, notifies, enter, shows, choose } = await newProfile();
   const homework = (/** @type {number} */ n, /** @type {string} */ task) => `${base}#run=exercise+hw.kv+--start&file=hw.kv:` +
     packed(`# Homework ${n}\n#\n# ${task}\n# submission\n# task (${n} points): added\nGET a => ${n}\n`);
-  const stored = (/** @type {string} */ text) =>
-    page.waitForFunction((part) => Object.entries(localStorage).some(([key, work]) => key.includes(":work.") && work.includes(part)), text);
   for (const n of [1, 2]) {
     await page.goto(homework(n, "Add."));
     await says(`Points: 0 of ${n}`);
     await shows("kv>");
     await enter(`INCR a ${n}`, "committed");
-    await stored(`"${n}/${n}"`);
+    await awaitStored(page, `"${n}/${n}"`);
   }
   const offer = /^You have worked on another link.*“Homework 1” \(hw\.kv, .*\d{4}.*, 1\/1 points\)\.$/;
   await page.goto(homework(1, "Add one."));
   await notifies(offer);
   await shows("kv>");
-  await enter("GET probe", "GET probe");
-  await stored("GET probe");
-  await page.reload();
-  await shows("GET probe");
+  await enter("PUT probe 1", "committed");
+  await awaitStored(page, "PUT probe");
   await notifies(offer);
+  await page.reload();
+  await shows("PUT probe");
+  await notifies(offer);
+  await page.click("#close");
+  await page.reload();
+  await notifies(/^Your earlier work is restored.$/);
 
-  // The link with the GET is the latest of this heading, but it has no work to continue.
   await page.goto(homework(1, "Add 1 to a."));
   await says("Add 1 to a.");
-  await notifies(offer);
+  await notifies(/“Homework 1” .*0\/1 points/);
   await press("Other work");
-  assert.equal(await page.locator("#actions button").count(), 2);
+  assert.equal(await page.locator("#actions button").count(), 3);
+  assert.deepEqual(await highlighted(page), []);
   await checkAccessibility(page);
   await press("Homework 2");
   await shows("INCR a 2");
   await press("Start again");
   await notifies("started again");
   await press("Other work");
-  await press("Homework 1");
+  await press("1/1 points");
   await says("Points: 1 of 1");
   await page.reload();
   await notifies(/^Your earlier work is restored.$/);
@@ -210,8 +231,113 @@ test("a new homework with the same files opens empty", async () => {
     if (n === 42000) await notifies("another link");
     await enter(`INCR a ${n}`, "committed");
     await says("Points: 7 of 7");
-    assert.ok(await page.locator("#notice").isHidden());
   }
+});
+
+test("work of only locks is offered, and work that is replaced returns after a reload", async () => {
+  const { page, says, press, notifies, enter, shows, screen } = await newProfile();
+  const hides = (/** @type {string} */ text) => screen().filter({ hasText: text }).first().waitFor({ state: "detached" });
+  await page.goto(base + rubricLink("First version."));
+  await shows("kv>");
+  await enter("BEGIN; LOCK older; COMMIT", "committed");
+  await awaitStored(page, "LOCK older");
+  await page.goto(base + rubricLink("Second version."));
+  await says("Second version.");
+  await shows("kv>");
+  await enter("GET newer", "GET newer");
+  await press("Continue it here");
+  await shows("LOCK older");
+  await page.reload();
+  await notifies("has replaced what was here");
+  await press("Undo");
+  await shows("GET newer");
+  await press("Start again");
+  await hides("GET newer");
+  await shows("kv>");
+  await enter("PUT a 3", "committed");
+  await press("Undo");
+  await shows("GET newer");
+  await page.click("#close");
+
+  await page.reload();
+  await notifies(/^Your earlier work is restored.$/);
+  await page.click("#contents");
+  await press("Continue other work here");
+  assert.equal(await page.locator("#actions button").count(), 2);
+  await press("PUT a 3");
+  await says("Points: 7 of 7");
+});
+
+test("replaced work opens in both of its layouts", async () => {
+  for (const sample of ["storage-5.json", "storage-6.json"]) {
+    const { page, shows, press, notifies } = await profileWith(sample);
+    await page.goto(prompt);
+    await shows("GET current");
+    await notifies("started again");
+    await press("Undo");
+    await shows("PUT replaced 1");
+    await page.reload();
+    await press("Undo");
+    await shows("GET current");
+    if (sample === "storage-5.json") continue;
+    await press("Other work");
+    await press("PUT oldest 1");
+    await shows("kv> PUT oldest 1");
+  }
+});
+
+test("a full storage loses no replaced work, unless the student deletes it", async () => {
+  const { page, shows, enter, press, notifies } = await profileWith("storage-6.json");
+  const replaced = () => page.evaluate(() => Object.keys(localStorage).filter((key) => key.includes("discarded")).length);
+  await page.goto(prompt);
+  await shows("GET current");
+  await fillStorage(page);
+  await enter("PUT more 1", "committed");
+  await notifies("storage is full");
+  assert.equal(await replaced(), 2);
+  await press("Delete all replaced work");
+  await awaitStored(page, "PUT more 1");
+  assert.equal(await replaced(), 0);
+});
+
+test("an added file survives Start again, and does not replace the teacher's", async () => {
+  const { page, says, press, notifies, enter, shows } = await newProfile();
+  const link = (/** @type {string} */ title) => `${base}#run=exercise+hw.kv+--start&file=d.csv:${packed("key,value\nteacher,41000\n")}` +
+    `&file=hw.kv:${packed(`# ${title}\nIMPORT d.csv\n# submission\n# task (7 points): all\nMGET teacher student a => teacher=41000 student=2 a=3\n`)}`;
+  await page.goto(link("Homework 1"));
+  await shows("kv>");
+  await page.setInputFiles("#files", Object.entries({ "d.csv": "key,value\nstudent,2\n", "hw.kv": "PUT a 3\n" })
+    .map(([name, text]) => ({ name, mimeType: "text/plain", buffer: Buffer.from(text) })));
+  await notifies("Added");
+  await enter("GET before", "GET before");
+  await press("Start again");
+  await notifies("started again");
+  await says("Points: 0 of 7");
+  await shows("kv>");
+  await enter("IMPORT d.csv; SOURCE hw.kv", "committed");
+  await says("Points: 7 of 7");
+
+  await page.goto(link("Homework 2"));
+  await says("Homework 2");
+  await shows("kv>");
+  await enter("IMPORT d.csv PREFIX x; INCR x/teacher 1000", "42000");
+});
+
+test("a reload while the commit of SPREAD is paused keeps the new ranges", async () => {
+  const { page, shows, enter, notifies, dashboard } = await newProfile();
+  await page.goto(prompt);
+  await shows("kv>");
+  await enter("BEGIN; PUT alice 100; PUT bob 50; COMMIT", "committed");
+  await awaitStored(page, "COMMIT");
+  await page.goto(base + "#run=dash");
+  await dashboard();
+  await page.keyboard.type("SPREAD\n");
+  await page.getByRole("button", { name: "Resume" }).waitFor();
+  await page.reload();
+  await notifies("restored");
+  await dashboard();
+  await page.locator("#nodes li", { hasText: /^n2 .*Key alice is 100/ }).waitFor({ state: "attached" });
+  await page.locator("#nodes li", { hasText: /^n3 .*Key bob is 50/ }).waitFor({ state: "attached" });
 });
 
 test("the second click on Start again hits nothing that has moved there", async () => {
@@ -237,7 +363,7 @@ test("the second click on Start again hits nothing that has moved there", async 
   await says("Points: 7 of 7");
 });
 
-test("in a frame, Undo lasts until the next write", async () => {
+test("in a frame, Undo lasts until it is taken or closed", async () => {
   const { page } = await newProfile();
   await page.goto(embed("allow-scripts allow-same-origin"));
   const frame = page.frameLocator("iframe");
@@ -262,13 +388,14 @@ test("in a frame, Undo lasts until the next write", async () => {
   await page.reload();
   await shows("GET probe");
   await notifies("started again");
-  await startAgain("GET probe");
   await press("Undo");
   await shows("PUT own 41999");
 
   await startAgain("41999");
   await enter("PUT other 1", "committed");
-  await frame.locator("#notice").waitFor({ state: "hidden" });
+  await stored("PUT other 1");
+  await notifies("started again");
+  await frame.locator("#close").click();
   await page.reload();
   await notifies(/^Your earlier work is restored.$/);
 });
@@ -455,11 +582,7 @@ test("if the work cannot be stored, the page says so and asks before it is left"
   const { page, shows, enter, notifies, choose } = await newProfile();
   await page.goto(base + writeSkew);
   await shows("kv>");
-  await page.evaluate(() => {
-    for (let size = 1 << 22; size > 0; size >>= 1) {
-      try { localStorage.setItem(`filler${size}`, "x".repeat(size)); } catch { /* it is nearly full */ }
-    }
-  });
+  await fillStorage(page);
   await enter("MSET alice off bob off", "committed");
   await notifies("storage is full");
   for (const leave of [

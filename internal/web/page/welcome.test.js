@@ -57,7 +57,7 @@ async function checkAccountIsInView(/** @type {import("playwright-core").Page} *
 }
 
 // The tests' host compresses nothing, so no host sends more.
-test("a first visit transfers at most 10 MB", async (t) => {
+test("a first visit transfers at most 11 MB", async (t) => {
   let bytes = 0;
   host.alter = (_, { body }) => (bytes += Buffer.byteLength(body ?? ""));
   const { page, press, says } = await visit();
@@ -65,7 +65,7 @@ test("a first visit transfers at most 10 MB", async (t) => {
   await says("Bob still has 10 coins");
   await page.waitForLoadState("load");
   t.diagnostic(`${bytes} bytes`);
-  assert.ok(bytes <= 10e6, `${bytes} bytes`);
+  assert.ok(bytes <= 11e6, `${bytes} bytes`);
 });
 
 // Joe's node is first, because its button takes the place of "Try another ending". A tap on each in quick

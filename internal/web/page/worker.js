@@ -19,6 +19,13 @@ const files = new FileSystem((name, data) => {
   }
 });
 
+/**
+ * The user's files that have the names of the link's. They are added when the program first reads input, so that
+ * it opens the link's own script or rubric.
+ * @type {Files}
+ */
+let pendingFiles = new Map();
+
 let typeahead = "";
 /** @type {(() => void) | undefined} completes a read that waits for input */
 let finishRead;
@@ -74,6 +81,8 @@ const conclave = {
 
 /** @type {(into: Uint8Array, done: Done) => void} */
 function readInput(into, done) {
+  for (const [name, data] of pendingFiles) files.add(name, data);
+  pendingFiles.clear();
   if (typeahead === "" || saving) {
     finishRead = () => readInput(into, done);
     return;
@@ -157,7 +166,8 @@ function installFileSystem() {
 }
 
 /** @param {ToWorker & { type: "start" }} message */
-function start({ program, run, linkFiles, size, state, work, place = "", isWelcome, reducesMotion }) {
+function start({ program, run, linkFiles, ownFiles, size, state, work, place = "", isWelcome, reducesMotion }) {
+  pendingFiles = ownFiles ?? new Map();
   for (const [name, data] of run.files) {
     files.add(name, data);
     files.add(originalFolder + name, data);
@@ -234,6 +244,7 @@ addEventListener("message", (/** @type {MessageEvent<ToWorker>} */ { data: messa
     case "resize":
       return Object.assign(conclave, message.size).resized();
     case "file":
+      pendingFiles.delete(message.name);
       return files.add(message.name, message.data);
     case "save":
       return afterSaving(save);

@@ -36,6 +36,7 @@ func newPage() *webpage.Page {
 		DescribeNodes:  func() []string { return tui.DescribeNodes(foreground) },
 		Show:           sender[webpage.View]("view"),
 		ShowExercise:   sender[webpage.Exercise]("exercise"),
+		StoreWork:      func() { reportWork() },
 		StartLesson:    startLesson,
 		SwitchExercise: func(name string) { leaveFor("exercise", name) },
 	}
@@ -43,7 +44,6 @@ func newPage() *webpage.Page {
 	page.LinkFiles, page.LinkFormat = readLink()
 	if stored := worker.Get("work"); !stored.IsUndefined() {
 		page.StoredWork = stored.String()
-		numWrites = webpage.CountWrites(page.StoredWork)
 	}
 	return page
 }
@@ -147,7 +147,6 @@ func toPage(saved map[string]string) map[string]any {
 var (
 	foreground *session.Sessions // the sessions that the terminal shows, or nil
 	reported   [3]uint64         // the revision of the work that the page has
-	numWrites  int               // in that work
 
 	// isStoreCancelled means that a key or a job of the dashboard waits for reportWorkIfIdle to return.
 	isStoreCancelled bool
@@ -192,11 +191,6 @@ func reportWork() bool {
 	work := message{"type": "work", "files": toPage(saved), "error": ""}
 	if err != nil {
 		work["error"] = err.Error()
-	} else {
-		before := numWrites
-		numWrites = webpage.CountWrites(saved[sessionFile])
-		work["hasWrites"] = numWrites > 0
-		work["hasNewWrite"] = numWrites > before
 	}
 	worker.Call("send", work)
 	return reportScore(s)

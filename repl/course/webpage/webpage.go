@@ -42,6 +42,9 @@ type Page struct {
 	// DescribeNodes returns the state of each node of those sessions, in sentences.
 	DescribeNodes func() []string
 
+	// StoreWork has the page store the run now. Otherwise it does so whenever the program waits for input.
+	StoreWork func()
+
 	Show         func(View)
 	ShowExercise func(Exercise)
 	// StartLesson reports whether a lesson may replace the session's cluster. It does not return if the
@@ -53,6 +56,10 @@ type Page struct {
 
 	// reader is nil unless the page is reading the sessions.
 	reader *reader
+
+	// announcement is the latest result of Announce, and announced has the subjects that it does not repeat.
+	announcement Announcement
+	announced    map[any]bool
 }
 
 // FormatOf returns the format whose rules apply to a script or an imported file.
@@ -106,9 +113,8 @@ type View struct {
 	// Revision changes with each new result or overlay, even if its text is that of the last, and when a
 	// LOAD starts, pauses or resumes, or a long EXPLORE starts.
 	Revision int `json:"revision"`
-	// Batch changes when Results are those of another step. Until then, a screen reader gets only the
-	// sentences that are added.
-	Batch int `json:"batch"`
+	// Announcement is what a screen reader is to speak of Results.
+	Announcement Announcement `json:"announcement"`
 
 	IsDashboard bool `json:"isDashboard"`
 	IsPlaying   bool `json:"isPlaying"`

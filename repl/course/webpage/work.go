@@ -32,32 +32,6 @@ func (p *Page) TakeStoredWork() (stmts []lang.Statement) {
 	return withoutStepping(stmts)
 }
 
-// CountWrites returns the number of statements in a stored script that change the data or the cluster.
-func CountWrites(script string) (n int) {
-	stmts, _ := lang.ParseFileForAny("", []byte(script))
-	for _, st := range stmts {
-		if isWrite(st.Node) {
-			n++
-		}
-	}
-	return n
-}
-
-func isWrite(st lang.Stmt) bool {
-	switch st.(type) {
-	// The script of a session begins with these, even if the user has only read.
-	case lang.Cluster, lang.Set:
-		return false
-	// This statement names a node of the exercise's set-up, as KILL Delhi does.
-	case lang.Invalid:
-		return true
-	}
-	// The statements that order events also surround a read that the dashboard has played.
-	const harmless = lang.Inspects | lang.Transactional | lang.Begins | lang.Ends | lang.Orders
-	does := lang.RowOf(st).Does
-	return does.Has(lang.Alters) || !does.Has(harmless)
-}
-
 // withoutStepping replaces each statement that was stored while the dashboard played it, and in which the
 // user had not intervened, by the statement alone. Stepping does not change what a statement does.
 //

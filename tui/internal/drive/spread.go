@@ -3,6 +3,7 @@ package drive
 import (
 	"slices"
 
+	"conclave/repl/course/webpage"
 	"conclave/repl/lang"
 	"conclave/repl/session"
 )
@@ -20,6 +21,10 @@ func (d *Driver) hasJustSpread() bool {
 // playSpreadCommit starts to play the commit of a SPREAD that has just succeeded.
 func (p Player) playSpreadCommit() error {
 	d := p.d
+	// The web page stores nothing during a revisit, so a reload would undo the SPREAD.
+	if page := webpage.Current; page != nil {
+		page.StoreWork()
+	}
 	commit := d.sess.Tooling().SpreadCommit()
 	afterSpread, results := d.Place(), d.resultQueue
 	// The dashboard collects its results from this queue, and has had the commit's already.
