@@ -56,6 +56,23 @@ var formatCases = map[saveformat.Rule][]formatCase{
 		{6, `IMPORT f.csv INTO t DATA "a,b,,\n1,2,,note"`, "TABLES", "ROWS 0", "ROWS 1"},
 		{6, `IMPORT f.csv INTO t DATA "\"a\";\"b\"\n\"1\";5;6\n\"2\";7;8"`, "TABLES", "ROWS 0", "ROWS 1"},
 	},
+	saveformat.ImportOfFormat7: {
+		{7, `IMPORT f.csv INTO t DATA "\"item\",\"price\",\"qty\"\n\"bolt\",2,50,\n\"nut\",3,70,"`,
+			"SELECT sum(price) FROM t", "120", "5"},
+		{7, `IMPORT f.csv INTO t DATA "Account,Savings,\nOwner,Ann,\n,,\ndate,payee,amount\n2024-01-05,shop,9"`,
+			"SELECT count(*) FROM t", "3", "ERROR NO_SUCH_TABLE"},
+		{7, `IMPORT f.csv INTO t DATA "# first name, city\nann,Oslo\nbob,Rome"`, "SELECT ann FROM t", "bob", "ERROR NO_SUCH_TABLE"},
+		{7, `IMPORT f.csv INTO t DATA "n,city\n1,\\N\n\\N,Rome"`, "SELECT count(city) FROM t", "2", "1"},
+		{7, `IMPORT f.csv INTO t DATA "name\nSmith, Ann\nJones, Bob"`, "SELECT smith FROM t", "Jones", "ERROR NO_SUCH_TABLE"},
+		{7, `IMPORT f.csv INTO t DATA "title,year\nDune,1965\nUp"`, "SELECT count(*) FROM t", "1", "ERROR NO_SUCH_TABLE"},
+		{7, `IMPORT f.csv INTO t DATA "n\n1\n(1 row)"`, "SELECT count(*) FROM t", "2", "1"},
+		{7, `IMPORT f.csv INTO t DATA "Report 2024\nname|n\nann|1"`, "SELECT count(*) FROM t", "2", "1"},
+		{7, `IMPORT f.csv DATA "a,1\nSource: census, 2020"`, `GET "Source: census"`, "2020", "NIL"},
+		// An option that format 7 lacks selects today's rules.
+		{7, `IMPORT f.csv INTO t FROM LINE 2 DATA "a,b\nn,city\n1,\\N"`, "SELECT count(city) FROM t", "0", "0"},
+		// The saved rows of a file are not checked again.
+		{7, `IMPORT f.csv TO LINE 2 DATA "a,1\nSource: census, 2020"`, `GET "Source: census"`, "2020", "2020"},
+	},
 	saveformat.ResetDropsInvariants: {
 		{4, "INVARIANT none SUM PREFIX a = 0\nRESET", "PUT a 1", "OK", "ERROR INVARIANT"},
 	},

@@ -63,7 +63,7 @@ func TestSaveWritesHowAFileWasRead(t *testing.T) {
 		`IMPORT d.csv INTO t DATA "id\nsecret"`+"\nSAVE it.kv")
 	for _, want := range []string{
 		"VALUES (1, '2024-03-04 03:00:00+00', '')",
-		`IMPORT b.csv HEADER ON SEPARATOR comma ENCODING utf-8 QUOTES ON DATA "key,value\np/a,1\n" => OK`,
+		`IMPORT b.csv HEADER ON SEPARATOR comma ENCODING utf-8 QUOTES ON CANONICAL DATA "key,value\np/a,1\n" => OK`,
 		`QUOTES ON CANONICAL DATA "at,id\n2024-03-13 03:00:00+00,2\n" => 1`,
 		"IMPORT d.csv INTO t REFUSED TYPE DATA omitted => ERROR TYPE",
 	} {

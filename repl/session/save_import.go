@@ -7,7 +7,6 @@ import (
 
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
-	"conclave/repl/lang/saveformat"
 	"conclave/repl/session/internal/journal"
 	"conclave/util/text/csvfile"
 )
@@ -61,8 +60,6 @@ func (w *scriptWriter) canonicalImport(e *journal.Entry) lang.Import {
 		for _, p := range e.Import.Table.Pairs {
 			lines = append(lines, csvfile.Row{Cells: []string{p.Key, p.Value}})
 		}
-		// Without the option, these rows would pass for the raw file that such a format has stored.
-		st.IsCanonical = e.Statement.Format.Has(saveformat.ImportOfFormat5)
 	} else {
 		canonical := e.Import.File.Canonical(w.importTarget(e))
 		st.Definition = canonical.Definition
@@ -70,8 +67,9 @@ func (w *scriptWriter) canonicalImport(e *journal.Entry) lang.Import {
 			st.Refusal, st.Data = lang.RefusalCode(strings.ToLower(canonical.Refusal.Code)), "omitted"
 			return st
 		}
-		lines, st.IsCanonical = canonical.Lines, true
+		lines = canonical.Lines
 	}
+	st.IsCanonical = true
 	st.Header, st.Separator = "on", "comma"
 	st.Encoding, st.Quotes = "utf-8", "on"
 	st.Data = csvfile.Format(lines)

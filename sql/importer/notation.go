@@ -93,7 +93,7 @@ func (f *File) kindOf(cell string) types.Kind {
 		}
 	}
 	kind := kindOf(cell)
-	if kind == types.Text && f.isShortNumber(cell) {
+	if kind == types.Text && f.rules().isShortNumber(cell) {
 		return types.Numeric
 	}
 	return kind
@@ -108,34 +108,29 @@ func (f *File) notationOf(c int, col *schema.Column) (notation, *sqlerr.Error) {
 	case isDate && f.Dates != "":
 		return func(cell string) (string, bool) { return notations[f.Dates](withCentury(cell)) }, nil
 	case isNumber && !f.HasCommas:
-		return f.chooseNotation(c, f.ungroupedBeforeExponent(decimalPoint, ","),
-			f.ungroupedBeforeExponent(decimalComma, "."), decimalAdvice)
-	case isDate && f.IsFormat6 && !f.MayPutDayFirst:
-		return f.chooseNotation(c, exceptSlashes(monthFirst), exceptSlashes(dayFirst), datesAdvice)
+		withPoint, withComma := f.rules().numberNotations()
+		return f.chooseNotation(c, withPoint, withComma, decimalAdvice)
 	case isDate:
-		return f.chooseNotation(c, monthFirst, dayFirst, datesAdvice)
+		mdy, dmy := f.rules().dateNotations()
+		return f.chooseNotation(c, mdy, dmy, datesAdvice)
 	}
 	return asWritten, nil
 }
 
+func (latest) numberNotations() (withPoint, withComma notation) {
+	return ungroupedBeforeExponent(decimalPoint, ","), ungroupedBeforeExponent(decimalComma, ".")
+}
+
+func (latest) dateNotations() (mdy, dmy notation) { return monthFirst, dayFirst }
+
 // ungroupedBeforeExponent restricts a notation, which has the given mark between thousands. A number with an
 // exponent has no such mark, so 1.234e-05 has only one reading.
-func (f *File) ungroupedBeforeExponent(read notation, mark string) notation {
+func ungroupedBeforeExponent(read notation, mark string) notation {
 	return func(cell string) (string, bool) {
-		if !f.IsFormat6 && strings.Contains(cell, mark) && strings.ContainsAny(cell, "eE") {
+		if strings.Contains(cell, mark) && strings.ContainsAny(cell, "eE") {
 			return cell, false
 		}
 		return read(cell)
-	}
-}
-
-// exceptSlashes leaves a date with slashes to SQL, which reads its month first.
-func exceptSlashes(order notation) notation {
-	return func(cell string) (string, bool) {
-		if date, _, _ := strings.Cut(cell, " "); strings.Contains(date, "/") {
-			return cell, true
-		}
-		return order(cell)
 	}
 }
 

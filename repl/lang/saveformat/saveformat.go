@@ -34,6 +34,9 @@ const (
 	ImportOfFormat5
 	// ImportOfFormat6 means that IMPORT guesses the separator, the header and the types of a file as in format 6.
 	ImportOfFormat6
+	// ImportOfFormat7 means that IMPORT guesses where the table of a file begins and ends, and whether it has row names,
+	// without asking. It reads \N as NULL only among numbers.
+	ImportOfFormat7
 
 	// ResetDropsInvariants means that RESET keeps no invariant.
 	ResetDropsInvariants
@@ -65,6 +68,7 @@ var lastFormat = [NumRules]Number{
 	Format4Tables:                   6,
 	ServiceSkipsOnUncommittedSchema: 6,
 	WhenWaitsForFirstOffset:         6,
+	ImportOfFormat7:                 7,
 }
 
 // Has reports whether a rule applies under format n. None applies if n is 0.

@@ -39,10 +39,10 @@ func Table(f *importer.File, st lang.Import, src []byte) *csvfile.Error {
 	hasFence := len(old.lines) < len(file.Rows)
 	old.isDoubleSpaced = old.format > 3 && !hasFence && file.IsDoubleSpaced()
 	f.Header, f.Convert = "on", old.canonicalLines
-	f.IsFormat6 = true
 	isSeparated := slices.ContainsFunc(old.lines, importer.Line.HasSeparator)
 	f.HasCommas = (isSeparated && file.Separator == ",") || old.format == 2
-	f.MayPutDayFirst = old.format > 3 && ((isSeparated && file.Separator == ";") || st.Decimal == "comma")
+	hasDecimalComma := (isSeparated && file.Separator == ";") || st.Decimal == "comma"
+	f.Rules = importer.Format6{MayPutDayFirst: old.format > 3 && hasDecimalComma}
 	if old.format == 2 {
 		f.Dates, f.Zone = cmp.Or(f.Dates, "mdy"), nil
 	}
