@@ -17,6 +17,7 @@ type NoTxnAfterSetup struct {
 	Last string // the last statement of the set-up
 }
 
+// Error implements error.
 func (e NoTxnAfterSetup) Error() string {
 	return fmt.Sprintf("everything up to %v is set-up, and no transaction follows", Statement{Text: e.Last})
 }
