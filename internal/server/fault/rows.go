@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"encoding/json/jsontext"
 	"hash/maphash"
 	"strings"
 
@@ -46,39 +47,17 @@ func countListedObjects(v types.Value) (n int) {
 	if v.Type != types.JSON && v.Type != types.JSONB {
 		return strings.Count(text, "{")
 	}
-	openArrays, isInString := 0, false
-	for i := 0; i < len(text); i++ {
-		switch c := text[i]; {
-		case c == '\\':
-			i++
-		case c == '"':
-			isInString = !isInString
-		case isInString:
-		case c == '[':
+	decoder := jsontext.NewDecoder(strings.NewReader(text), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	openArrays := 0
+	for token, err := decoder.ReadToken(); err == nil; token, err = decoder.ReadToken() {
+		switch {
+		case token.Kind() == jsontext.KindBeginArray:
 			openArrays++
-		case c == ']':
+		case token.Kind() == jsontext.KindEndArray:
 			openArrays--
-		case c == '{' && openArrays > 0:
+		case token.Kind() == jsontext.KindBeginObject && openArrays > 0:
 			n++
 		}
 	}
 	return n
-}
-
-func (r RowValues) hasKeyOutside(other RowValues) bool {
-	for key := range r {
-		if _, isShared := other[key]; !isShared {
-			return true
-		}
-	}
-	return false
-}
-
-func (r RowValues) hasKeyIn(other RowValues) bool {
-	for key := range r {
-		if _, isShared := other[key]; isShared {
-			return true
-		}
-	}
-	return false
 }
