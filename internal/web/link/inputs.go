@@ -30,10 +30,7 @@ func (c inputChecker) check(script string, stmts []lang.Statement) error {
 	c.isKnown[script] = true
 	resolve := func(name string) string { return path.Join(path.Dir(script), filepath.ToSlash(name)) }
 	for i, st := range stmts {
-		node := st.Node
-		if after, isAfter := node.(lang.After); isAfter {
-			node = after.Then
-		}
+		node := lang.Unscheduled(st.Node)
 		if save, isSave := node.(lang.Save); isSave {
 			c.isKnown[resolve(save.File)] = true
 		}
