@@ -19,7 +19,7 @@ func Command() *command.Command {
 		Summary: "find races and unsafe retries in a PostgreSQL application",
 		Usage:   []string{"race PROGRAM [PROGRAM [PROGRAM]]", "race --suite FILE [NAME ...]"},
 		Help: `Runs shell commands in many orders of their SQL statements, and each alone under
-every commit fault. It reports an outcome (exit codes, output and rows) that no
+every commit fault. It reports an outcome (exit codes, stdout and rows) that no
 serial run has. A single command races with a copy of itself. The commands find
 the database in DATABASE_URL and the PG* variables. Quote each whole command:
   conclave race --init schema.sql 'python withdraw.py 60'
