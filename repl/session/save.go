@@ -34,7 +34,7 @@ func handleSave(s *Sessions, call *callState, st lang.Save) *Error {
 	if st.History {
 		return s.inspector().SaveHistory(call.shared(), st.File)
 	}
-	w, err := s.savedScript()
+	w, err := s.scriptForUser()
 	if err != nil {
 		return err
 	}
@@ -65,17 +65,20 @@ func handleSave(s *Sessions, call *callState, st lang.Save) *Error {
 	return nil
 }
 
-// savedScript returns the script of the run.
-func (s *Sessions) savedScript() (*scriptWriter, *Error) {
+// savedScript returns the script of the run, with the dashboard's steps.
+func (s *Sessions) savedScript() (*scriptWriter, *Error) { return s.scriptWithSteps(false) }
+
+// scriptWithSteps is savedScript. If isObserved, the result also has what a rewriting needs.
+func (s *Sessions) scriptWithSteps(isObserved bool) (*scriptWriter, *Error) {
 	if err := s.journal.CheckKept(s.settings.Journal, "the run cannot be saved"); err != nil {
 		return nil, err
 	}
-	w := &scriptWriter{names: s.names(), source: s}
+	w := &scriptWriter{names: s.names(), source: s, isObserved: isObserved}
 	err := w.writeScript()
 	// Expanding an IMPORT into other statements can change the run. If it has, write the script
 	// again with the imported data inline.
 	if err == nil && w.hasExpanded && w.hasDiverged() {
-		w = &scriptWriter{names: s.names(), source: s, prefersData: true}
+		w = &scriptWriter{names: s.names(), source: s, isObserved: isObserved, prefersData: true}
 		err = w.writeScript()
 	}
 	if err == nil && w.hasDiverged() {
@@ -146,6 +149,11 @@ type scriptWriter struct {
 	hasLongLine    bool // a line was too long to be parsed, and is omitted
 	wasInterrupted bool // the script can only approximate the run
 	spansClusters  bool // the script has the statements that replace the cluster
+
+	// observer records the replay if isObserved. edits is nil unless the script is rewritten (save_rewrite.go).
+	isObserved bool
+	observer   observer
+	edits      map[int]edit
 }
 
 // scratchConfig returns the configuration for a copy of the run that has no effect outside memory.
@@ -206,12 +214,7 @@ func (w *scriptWriter) writeEntries(first, end int) *Error {
 			w.names = w.scratch.names()
 		}
 		e := w.source.journal.Entry(i)
-		// On its own, the script would run a statement that an exercise has refused.
-		if w.source.checkPractice(e.Statement.Node, i) == nil {
-			for _, st := range w.equivalent(&e) {
-				w.runAndWrite(st)
-			}
-		}
+		w.writeEntry(i, &e)
 		if !e.Steered {
 			w.ensureSession(e.Statement.Session)
 		}
@@ -419,6 +422,9 @@ func (w *scriptWriter) runAndWrite(st lang.Statement) {
 	w.running = lang.Statement{}
 	w.names = s.names() // without those that a later ADD NODE gives
 	if !isWaiting || !isOnlyBusy(results) || progressOf(s.cluster) != before {
+		if w.isObserved {
+			w.observer.addResults(results)
+		}
 		w.write(st, results)
 	} else {
 		w.numBusy++
