@@ -123,8 +123,12 @@ func describeEmpty(st lang.Stmt) string {
 	return "no value for " + phrase.Clip(phrase.Or(keys))
 }
 
-// Summary returns the sentences with which Text follows "ok", in one line.
+// Summary returns the sentences with which Text follows "ok", in one line. It returns "" if Text only repeats
+// the statement.
 func Summary(r *session.Result) string {
+	if len(r.Told) == 0 && describesItself(r.Stmt) {
+		return ""
+	}
 	if len(r.Told) > 1 {
 		return lang.Escape(strings.Join(strings.Fields(strings.Join(r.Told, " ")), " "))
 	}
@@ -167,9 +171,21 @@ func beginSummary(r *session.Result) string {
 	return s
 }
 
+// describesItself reports whether a statement is the best description of its own effect.
+func describesItself(s lang.Stmt) bool {
+	switch s.(type) {
+	case lang.Set, lang.Cluster, lang.Reset, lang.Split:
+		return true
+	}
+	return false
+}
+
 // describeStatement describes the effect of a statement from its syntax alone. It returns "" if the
 // effect depends on the cluster's state.
 func describeStatement(s lang.Stmt, names nodename.Table) string {
+	if describesItself(s) {
+		return lang.CanonicalFor(s, names)
+	}
 	switch s := s.(type) {
 	case lang.Use:
 		if s.HasNode {
@@ -178,8 +194,6 @@ func describeStatement(s lang.Stmt, names nodename.Table) string {
 		return "session " + s.Session
 	case lang.Expect:
 		return strings.Replace(lang.Canonical(s), "EXPECT ", "=> ", 1)
-	case lang.Set, lang.Cluster, lang.Reset, lang.Split:
-		return lang.CanonicalFor(s, names)
 	}
 	return describeFault(s, names)
 }

@@ -101,7 +101,9 @@ func (in *inspection) hasWaited(i int) bool {
 	report := lastOf(where(in.d.recentResults[:i], func(earlier *session.Result) bool {
 		return earlier.Session == r.Session && earlier.Status == session.Waiting
 	}))
-	return blocked == r.Statement || (report != nil && report.WaitsFor.Txn != 0)
+	// The trace writes the bounds of a SCAN in another way, and adds the amount that an INCR omits.
+	areScans := strings.HasPrefix(blocked, "SCAN") && strings.HasPrefix(r.Statement, "SCAN")
+	return areScans || blocked == r.Statement || blocked == r.Statement+" 1" || (report != nil && report.WaitsFor.Txn != 0)
 }
 
 // checkLine checks the driver's record of a line that has run at once, on which the other checks

@@ -63,11 +63,15 @@ func (b *sceneBuilder) resultRow(r *session.Result, isNew bool) (row scene.Resul
 	}
 	if isRecoveryOfOneNode(r) {
 		// The second sentence has the transactions in doubt.
-		row.Detail = sanitizeTo(strings.Join(named.Told, "; "), maxDetailLen)
+		sentences := slices.Clone(named.Told)
+		if isNew {
+			// The answer has the replay.
+			sentences[0] = r.Restarts[0].Node + " is up"
+		}
+		row.Detail = sanitizeTo(strings.Join(sentences, "; "), maxDetailLen)
 	}
 	if replay := describeReplay(r); replay != "" && isNew {
 		row.Answer = replay
-		row.Detail = strings.Replace(row.Detail, ": "+replay, "", 1)
 		row.IsTrivial = false
 	}
 	if isPlayResult(r) || isScheduleAnalysis(r) {
@@ -212,9 +216,7 @@ func (b *sceneBuilder) resultDetail(r *session.Result) string {
 	// The user should get more than "ok", so add the sentence with which the REPL confirms the
 	// statement. A script's statement needs no confirmation, and a table is one already.
 	if saysOnlyOK := text == "" && isPlainSuccess(r); saysOnlyOK && isTyped && !isTableResult(r) {
-		if summary := repl.Summary(r); summary != r.Statement {
-			return sanitizeSentence(summary, maxDetailLen)
-		}
+		return sanitizeSentence(repl.Summary(r), maxDetailLen)
 	}
 	return text
 }
@@ -240,7 +242,14 @@ func (b *sceneBuilder) hasWaitedForTxn(r *session.Result) bool {
 		return false
 	}
 	waiter := t.LastOfKind(wait.Seq, engine.TraceSubmit)
-	return waiter != nil && waiter.Detail == r.Statement
+	return waiter != nil && isSubmitOf(waiter, r.Stmt)
+}
+
+// isSubmitOf reports whether a TraceSubmit event can be that of st.
+func isSubmitOf(submit *txntrace.Event, st lang.Stmt) bool {
+	op, _ := session.OpOf(st)
+	hasSameKey := op.Kind == engine.OpScan || submit.Key() == op.Key
+	return submit.Statement() == lang.Keyword(st) && hasSameKey
 }
 
 // markWounded marks the last result of a transaction that an older one has aborted between two
