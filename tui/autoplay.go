@@ -100,7 +100,7 @@ func (m *model) sceneDelay() time.Duration {
 // contentDelay is the part of sceneDelay for the scene's caption, table or messages.
 func (m *model) contentDelay() time.Duration {
 	hasNewCaption := m.driver.Spoke()
-	isInStatement := m.driver.UnderWay()
+	isInStatement := m.driver.UnderWay() || m.driver.IsInRecordedSteps()
 	isBetweenScheduleSteps := m.status.IsBetweenSteps
 	latency := timeToNextArrival(m.scene)
 	switch {

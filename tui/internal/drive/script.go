@@ -29,6 +29,8 @@ type Script struct {
 	hasCaptions    bool
 	byParagraph    bool  // each paragraph of the script is a step
 	starts         []int // the index of the first statement of each step
+	// roles has an element for each statement of a saved run, and is nil for any other script.
+	roles []recordedRole
 }
 
 // Parse parses a script. If there are syntax errors, it returns all of them and no script.
@@ -174,6 +176,7 @@ func (s *Script) hideAnswers() {
 
 func (s *Script) findSteps() {
 	s.byParagraph = lesson.HasParagraphSteps(s.lines)
+	s.findRecorded()
 	if s.byParagraph {
 		for i, st := range s.stmts {
 			if i == 0 || isPause(s.stmts[i-1]) || s.followsBlankLine(st, s.stmts[i-1]) {
@@ -245,7 +248,7 @@ func (s *Script) isSetup(i int) bool {
 	switch s.stmts[i].Node.(type) {
 	case lang.Auto, lang.Break, lang.BreakClear, lang.Run, lang.Use:
 		// Without captions, each statement is a step of its own.
-		return s.hasCaptions
+		return s.hasCaptions && !s.endsRecordedPause(i)
 	}
 	return false
 }
@@ -280,7 +283,8 @@ func (s *Script) configures(g stmtGroup) bool {
 // runsWithNextStep reports whether g is in a step whose key press also runs the next step. The step keeps its
 // number, because --step and stored links refer to those numbers.
 func (s *Script) runsWithNextStep(g stmtGroup, isCaptionStale bool) bool {
-	return s.configures(g) || s.isInvisibleStep(g.from, isCaptionStale)
+	preparesNext := !g.isCaption() && s.roleOf(g.stmt) == withNext && !isPause(s.stmts[g.to-1])
+	return s.configures(g) || s.isInvisibleStep(g.from, isCaptionStale) || preparesNext || s.continuesKeyPress(g.to)
 }
 
 // isInvisibleStep reports whether the step of statement i has only hidden statements and expectations, and
@@ -324,10 +328,16 @@ func isTable(st lang.Statement) bool {
 
 // upcoming returns the text of the first statement from index i to the end of its step, or "". It
 // skips SAY, PAUSE, ASK, EXPECT, hidden statements, and a setup statement that does not end the
-// step. It first skips the invisible steps, which the same key press runs.
+// step. It first skips the invisible steps and the recorded statements, which the same key press runs.
 func (s *Script) upcoming(i int, isCaptionStale bool) string {
-	for s.isInvisibleStep(i, isCaptionStale) {
-		i = s.stepEnd(i)
+	for {
+		if s.roleOf(i) != notRecorded {
+			i = s.groupAt(i).to
+		} else if s.isInvisibleStep(i, isCaptionStale) {
+			i = s.stepEnd(i)
+		} else {
+			break
+		}
 	}
 	for end := s.stepEnd(i); i < end; i++ {
 		st := s.stmts[i]

@@ -23,9 +23,10 @@ func (d *Driver) Next() bool {
 		for d.active != nil && !d.interrupted.Load() {
 			d.stepEvent()
 		}
-		// A paragraph's caption describes all its results, so the rest of it runs too. Other
-		// scripts stop here.
-		if stmt.is(scriptStmt) && d.script.byParagraph && d.continuesAfter(stmt.group) {
+		// A paragraph's caption describes all its results, so the rest of it runs too, as do the
+		// recorded steps of a saved run. Other scripts stop here.
+		hasRest := d.script.byParagraph || d.IsInRecordedSteps()
+		if stmt.is(scriptStmt) && hasRest && d.continuesAfter(stmt.group) {
 			d.runRestOfStep(stopNowhere)
 		}
 	case d.failed != nil:
@@ -119,14 +120,14 @@ func stopNowhere(*activeStmt) bool     { return false }
 func (d *Driver) runRestOfStepAsAction(stopsAt func(*activeStmt) bool) {
 	entry := d.pushUndo()
 	// Step may have stopped between two groups of one step.
-	entry.startsStepOrLine = d.script.stepBegin(d.nextStmt) == d.nextStmt
+	entry.startsStepOrLine = d.script.stepBegin(d.nextStmt) == d.nextStmt && !d.IsInRecordedSteps()
 	entry.stmtRunAtOnce = d.runRestOfStep(stopsAt)
 }
 
 // runRestOfStep runs the rest of the script's step. At a statement that can run event by event and
-// that stopsAt selects, it only starts the statement, and returns. Its result is the last statement
-// that it has run whole, so that Back can run it again event by event; it is nil if that statement
-// cannot run that way.
+// that stopsAt selects, it only starts the statement, and returns. It also returns before a recorded
+// step that stopsAt selects. Its result is the last statement that it has run whole, so that Back can
+// run it again event by event; it is nil if that statement cannot run that way.
 func (d *Driver) runRestOfStep(stopsAt func(*activeStmt) bool) (lastSteppable *activeStmt) {
 	for more := true; more; {
 		// The group before may have ended with the PAUSE of a stale caption.
@@ -153,9 +154,18 @@ func (d *Driver) runRestOfStep(stopsAt func(*activeStmt) bool) (lastSteppable *a
 			d.nextStmt = g.stmt + 1
 		}
 		d.runTo(g.to)
-		more = d.continuesAfter(g)
+		more = d.continuesAfter(g) && !d.stopsAtRecordedStep(stopsAt)
 	}
 	return lastSteppable
+}
+
+// stopsAtRecordedStep reports whether the next statement is a recorded step that stopsAt selects.
+func (d *Driver) stopsAtRecordedStep(stopsAt func(*activeStmt) bool) bool {
+	if d.script.roleOf(d.nextStmt) == notRecorded {
+		return false
+	}
+	st := d.script.stmts[d.nextStmt]
+	return isPlaybackStep(st.Node) && stopsAt(&activeStmt{st: st, kind: scriptStmt})
 }
 
 // continuesAfter reports whether the key press that has run g also runs the next group.
@@ -163,8 +173,10 @@ func (d *Driver) continuesAfter(g stmtGroup) bool {
 	if d.pausesAtErrors && d.errorAhead() != nil {
 		return false
 	}
-	// An error is worth a key press, as when an INVARIANT is violated from the start.
-	passesStep := d.script.runsWithNextStep(g, d.caption.isStale) && g.to != d.seekTarget && !d.stepHasError()
+	// An error is worth a key press, as when an INVARIANT is violated from the start. The recorded steps
+	// after a fault are part of that press.
+	stopsForError := d.stepHasError() && !d.script.continuesKeyPress(g.to)
+	passesStep := d.script.runsWithNextStep(g, d.caption.isStale) && g.to != d.seekTarget && !stopsForError
 	return (d.script.joinsNext(g) || passesStep) && d.failed == nil && !d.interrupted.Load()
 }
 

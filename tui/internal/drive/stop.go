@@ -136,12 +136,20 @@ func describeLearnedCommit(coordinator string, decision *txntrace.Record, p prot
 	}
 }
 
-// describeBreakpoint returns the wordings of the sentence for a breakpoint, unless a caption explains
-// it, or the user has caused other events since.
+// describeBreakpoint returns the wordings of the sentence for a breakpoint, or for the crash point at which the
+// STEP POINT of a saved run has stopped. It returns nil if a caption explains it, or the user has caused other
+// events since.
 func (b *sceneBuilder) describeBreakpoint() []string {
-	at, _ := b.c.PausedAt()
-	if !b.driver.atBreakpoint() || b.hasCaption() || len(b.trace) == 0 {
+	if b.hasCaption() || len(b.trace) == 0 {
 		return nil
+	}
+	at, _ := b.c.PausedAt()
+	if !b.driver.atBreakpoint() {
+		if !b.driver.script.isSaved() || !b.c.Tooling().AtStop() {
+			return nil
+		}
+		pending := b.c.Tooling().Pending()
+		at = engine.BreakpointView{Node: pending.Node, Point: pending.Point, Txn: b.trace[len(b.trace)-1].Txn}
 	}
 	state := b.model(at.Txn).Ending.State
 	switch {

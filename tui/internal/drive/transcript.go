@@ -94,6 +94,8 @@ func (d *Driver) transcribe(r *session.Result, journalLen int) {
 	case switchesSession && !isTyped:
 		// Every row names its session anyway.
 		return
+	case d.script.isRecordedResult(r):
+		return
 	case isBackOrNewCluster(r):
 		d.transcript = transcript{stepStart: d.nextSeq()}
 	case !isInspection(r.Stmt) && d.tableRowMarks != nil:
