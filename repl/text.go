@@ -175,7 +175,7 @@ func (t *Text) appendOK(dst []byte, r *session.Result, notes []string) []byte {
 			dst = t.appendDetail(dst, lang.Escape(detail))
 		}
 	}
-	if _, isSpread := r.Stmt.(lang.Spread); isSpread {
+	if _, isSpread := r.Stmt.(lang.Spread); isSpread && r.Auto.CommitTS != 0 {
 		return t.appendDetail(dst, r.Subject+" "+commitSummary(r.Auto.CommitTS, r.Auto.Phases, r.Auto.Participants))
 	}
 	_, isDo := r.Stmt.(lang.Do)

@@ -51,7 +51,7 @@ func (h *host) Explainer() *diagnosis.World    { return h.sessions().explainer()
 
 func (h *host) TxnName(txn uint64) txnname.Name { return h.sessions().txnName(txn) }
 
-func (h *host) CanSpread() bool { return h.sessions().whyNoSpread() == "" }
+func (h *host) CanSpread() bool { return h.sessions().canSpread() }
 
 func (h *host) TableOf(key string) *schema.Table {
 	return h.sessions().tableOfKey(new(catalog.Txn), key)

@@ -19,7 +19,13 @@ import (
 //
 //  1. It replays the journal as it is, to find the latest one-phase commit of several keys.
 //  2. It replays the journal again, on ranges that divide those keys (journal.Spread).
-//  3. If each statement on data has got the same answer in both replays, it takes over the second one.
+//  3. If both replays have the same answers, outcomes and data, it takes over the second one.
+//
+// There is one exception. If the commit now reaches a crash point or a breakpoint, and no statement on data follows
+// it, it may end otherwise: that is what the user has armed the point for.
+
+// resetAdvice is for a SPREAD that the other statements of the run prevent.
+const resetAdvice = "To start again without the other statements and their data, type RESET, the transaction, and SPREAD."
 
 // handleSpread runs SPREAD. If it fails, nothing changes.
 func handleSpread(s *Sessions, call *callState, _ lang.Spread) *Error {
@@ -28,6 +34,9 @@ func handleSpread(s *Sessions, call *callState, _ lang.Spread) *Error {
 	}
 	if reason := s.whyNoSpread(); reason != "" {
 		return s.refuseSpread(reason)
+	}
+	if s.spreadObstacle != "" {
+		return errs.New(errcode.Limit, "SPREAD is refused, because the run has used %s.", s.spreadObstacle).Advise(resetAdvice)
 	}
 	original, err := s.runTrial(s.journal)
 	if err != nil {
@@ -44,27 +53,41 @@ func handleSpread(s *Sessions, call *callState, _ lang.Spread) *Error {
 	log := s.journal
 	log.Spread = &journal.Spread{
 		EntryID: call.entryID, CommitID: commit.entryID, ClusterID: s.origin.entryID, Earlier: log.Spread,
-		Splits: keyspread.Divide(commit.keys, groups, s.origin.Topology.Nodes),
+		Splits: keyspread.Divide(commit.keys, groups, s.origin.Topology.Nodes, s.admin.ArmedParticipants(), s.names()),
 	}
 	spread, err := s.runTrial(log)
 	if err != nil {
 		return err
 	}
-	if difference := original.describeDifference(spread); difference != "" {
-		return errs.New(CodeUnsupported, "SPREAD has changed nothing, because on the new ranges %s.", difference).
-			Advise("%s", s.admin.AdviseOnOnePhase())
+	repeated := spread.counterpart(commit)
+	var exempt *answer
+	if repeated != nil && repeated.hasReachedPoint && commit.entryID == original.lastEntryID {
+		exempt = commit
 	}
-	repeated := spread.answers[commit.session][commit.position]
-	if len(repeated.commit.Participants) < 2 {
+	if difference := original.describeDifference(spread, exempt); difference != "" {
+		return errs.New(CodeUnsupported, "SPREAD has changed nothing, because on the new ranges %s.", difference).
+			Advise(resetAdvice)
+	}
+	ranges := spread.sessions.cluster.RangeViews()
+	if view.RangeOf(ranges, slices.Min(commit.keys)) == view.RangeOf(ranges, slices.Max(commit.keys)) {
 		return s.refuseSpread("the keys would stay in one range")
 	}
+	s.takeOverSpread(call, spread.sessions, commit, repeated)
+	return nil
+}
+
+// takeOverSpread continues on the sessions of the second replay, in which commit has become repeated.
+func (s *Sessions) takeOverSpread(call *callState, spread *Sessions, commit, repeated *answer) {
 	openErrors, _ := s.clients.splitOpenErrors(s.journal.Len())
 	wasUp := s.cluster.LiveNodes()
-	s.replaceState(spread.sessions)
+	s.replaceState(spread)
 	for _, c := range s.clients.all {
 		c.openErrors = openErrors[c.Name]
 	}
 	call.Tell(describeSpread(s.cluster.RangeViews(), commit.keys)...)
+	if repeated.text != commit.text {
+		call.Note(describeNewEnding(commit, repeated))
+	}
 	// A commit in two phases passes crash points that the first run has not reached.
 	isUp := func(node string) bool { return slices.Contains(s.cluster.LiveNodes(), node) }
 	if crashed := slices.DeleteFunc(wasUp, isUp); len(crashed) > 0 {
@@ -72,10 +95,21 @@ func handleSpread(s *Sessions, call *callState, _ lang.Spread) *Error {
 	}
 	call.Result.Subject = repeated.txn
 	call.Result.Auto = repeated.commit
-	return nil
 }
 
-// whyNoSpread returns why the run cannot be repeated on other ranges, or "" if it can.
+// describeNewEnding says how an armed point has changed the answer to a commit.
+func describeNewEnding(commit, repeated *answer) string {
+	statement := phrase.Clip(commit.statement)
+	if repeated.isWaiting {
+		return statement + " now reaches an armed point, and is still waiting"
+	}
+	return statement + " now reaches an armed crash point, and gets " + repeated.text
+}
+
+// canSpread reports whether SPREAD can repeat the run, as far as that is known without a trial.
+func (s *Sessions) canSpread() bool { return s.whyNoSpread() == "" && s.spreadObstacle == "" }
+
+// whyNoSpread returns why no run of this cluster can be repeated on other ranges, or "" if there is no such reason.
 func (s *Sessions) whyNoSpread() string {
 	switch {
 	case s.dir != nil:
@@ -92,8 +126,6 @@ func (s *Sessions) whyNoSpread() string {
 		return "the cluster has started with one node"
 	case s.enlisted.hasEnlisted:
 		return "the run has used ENLIST"
-	case s.spreadObstacle != "":
-		return "the run has used " + s.spreadObstacle
 	}
 	return ""
 }

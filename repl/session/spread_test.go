@@ -39,6 +39,33 @@ func TestSpreadEqualsTheRunAfterItsClusterLine(t *testing.T) {
 	}
 }
 
+// After a SPREAD that has succeeded, the repaired cluster must have the data that it would have had without it.
+func TestSpreadKeepsDataUnderFaults(t *testing.T) {
+	points := []string{"prepare.send", "prepare.sent", "votes.in", "decision.logged", "client.told", "onephase.logged",
+		"onephase.received", "vote.sent", "decision.received"}
+	run := func(lines string) (last Result) {
+		s := newOnEngine(t, Config{Policy: Prompt})
+		for _, st := range parse(t, lines) {
+			results := s.Execute(st, Place{File: "-"})
+			last = results[len(results)-1]
+		}
+		return last
+	}
+	for seed := range testsize.Seeds(t, uint64(150)) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		// The last transaction rules out the exception for the last commit.
+		work := fmt.Sprintf("MSET x 1 y 2; KILL %s AT %s; MSET %s; %s; other: BEGIN; other: ROLLBACK",
+			[]string{"n1", "n1", "n2", "n3"}[random.IntN(4)], points[random.IntN(len(points))],
+			[]string{"x 5 y 6", "a 5 y 6", "y 6"}[random.IntN(3)],
+			[]string{"NODES", "RECOVER ALL", "RECOVER ALL; CHECKPOINT n1; CHECKPOINT n2; CHECKPOINT n3"}[random.IntN(3)])
+		const repair = "; KILL CLEAR; RECOVER ALL; ADVANCE 10s; SCAN"
+		got, want := run(work+"; SPREAD"+repair), run(work+repair)
+		if got.Error != nil || got.Answer() != want.Answer() {
+			t.Errorf("after %s, SPREAD leads to %s, want %s", work, got.Answer(), want.Answer())
+		}
+	}
+}
+
 // randomWrites returns some transactions, of which the last writes two similar keys of the first range.
 func randomWrites(random *rand.Rand) string {
 	keys := []string{"A", "a", "a!", "a0", "ab", "acct/10", "acct/9", "b", "k", "x", "y"}

@@ -55,6 +55,15 @@ func (t Trigger) OnePhase(placement string, remedy []string) Miss {
 	return m
 }
 
+// NeedsSpread is OnePhase for a commit that SPREAD can run again.
+func (t Trigger) NeedsSpread(placement string) Miss {
+	m := t.because("%s, so the commit took one phase", placement)
+	m.Setting = "SET one-phase off"
+	m.Warning.Message += ". SPREAD runs it again, with the keys on different nodes"
+	m.Warning = m.Warning.WithFix(Next("SPREAD"))
+	return m
+}
+
 // NeedsThreePhases is for a point of three-phase commit.
 func (t Trigger) NeedsThreePhases(isReplicated bool) Miss {
 	if isReplicated {

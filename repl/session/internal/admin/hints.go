@@ -10,6 +10,8 @@ import (
 	"conclave/engine/protocol"
 	"conclave/engine/view"
 	"conclave/explain/txnname"
+	"conclave/repl/lang"
+	"conclave/repl/lang/trait"
 	"conclave/repl/lang/warning"
 	"conclave/repl/result"
 	"conclave/repl/session/internal/stmt"
@@ -24,6 +26,21 @@ func (a *Admin) armedTriggers() (list []warning.Trigger) {
 		}
 	}
 	return append(list, a.breakpoints...)
+}
+
+// NumTriggers returns the number of armed crash points and of breakpoints.
+func (a *Admin) NumTriggers() (crashPoints, breakpoints int) {
+	return len(a.armedTriggers()) - len(a.breakpoints), len(a.breakpoints)
+}
+
+// ArmedParticipants returns the nodes with a crash point or a breakpoint that only a participant reaches.
+func (a *Admin) ArmedParticipants() (nodes []string) {
+	for _, t := range a.armedTriggers() {
+		if t.Node != "" && crashpoint.Lookup(t.Point).Describe().Role == crashpoint.Participant {
+			nodes = append(nodes, t.Node)
+		}
+	}
+	return nodes
 }
 
 // checkTriggers returns a warning if the commit with result r cannot have reached a crash point or a
@@ -104,6 +121,9 @@ func isOnePhase(r *result.Result) bool { return r.Phases == 1 && len(r.Participa
 // explainOnePhase explains why the commit r has missed a trigger that needs a vote.
 func (a *Admin) explainOnePhase(t warning.Trigger, r *result.Result) warning.Miss {
 	keys, holder := a.writtenKeys(r), r.Participants[0].Node
+	if a.canSuggestSpread(r, keys) && !a.mayRefuseSpread(r) {
+		return t.NeedsSpread(describeKeys(keys, r))
+	}
 	remedy := a.separation(keys, holder, t.Node)
 	miss := t.OnePhase(describeKeys(keys, r), remedy)
 	isOfParticipant := crashpoint.Lookup(t.Point).Describe().Role == crashpoint.Participant
@@ -112,6 +132,21 @@ func (a *Admin) explainOnePhase(t warning.Trigger, r *result.Result) warning.Mis
 		miss.Warning.Message += ". Only a leader votes, so also " + lead
 	}
 	return miss
+}
+
+// canSuggestSpread reports whether SPREAD is the remedy for the one-phase commit of keys, whose result is r. A
+// script is better served by other ranges in its first line.
+func (a *Admin) canSuggestSpread(r *result.Result, keys []string) bool {
+	isOfTable := func(key string) bool { return a.Host.TableOf(key) != nil }
+	canBeDivided := len(keys) > 1 && !slices.ContainsFunc(keys, isOfTable)
+	return canBeDivided && strings.HasPrefix(r.File, stmt.Interactive) && a.Host.CanSpread()
+}
+
+// mayRefuseSpread reports whether a SPREAD that reaches a crash point is likely to change more than the commit with
+// result r: a key may go to a node that is down, and the crash may abort another transaction.
+func (a *Admin) mayRefuseSpread(r *result.Result) bool {
+	isOther := func(t engine.TxnView) bool { return phrase.Txn(t.Txn) != r.Txn }
+	return len(a.downNodes()) > 0 || slices.ContainsFunc(a.cluster.TxnViews(), isOther)
 }
 
 // maxCountedKeys bounds the keys counted by writtenKeys, which looks at a node's most recently
@@ -155,10 +190,15 @@ func describeKeys(keys []string, r *result.Result) string {
 // does not pay for it.
 const maxHintChecks = 50
 
+// mayGiveHint reports whether placementHint still examines the commit with result r.
+func (a *Admin) mayGiveHint(r *result.Result) bool {
+	return a.cluster != nil && a.hintChecks < maxHintChecks && strings.HasPrefix(r.File, stmt.Interactive)
+}
+
 // placementHint explains the first interactive one-phase commit of several keys, and says how to
 // get two phases. If SPREAD can do that, it becomes the suggestion of r. It returns nil for every other commit.
 func (a *Admin) placementHint(r *result.Result) []string {
-	if a.hintChecks >= maxHintChecks || !strings.HasPrefix(r.File, stmt.Interactive) {
+	if !a.mayGiveHint(r) {
 		return nil
 	}
 	a.hintChecks++
@@ -172,8 +212,7 @@ func (a *Admin) placementHint(r *result.Result) []string {
 	if slices.ContainsFunc(keys, func(k string) bool { return k[0] >= 'A' && k[0] <= 'Z' }) {
 		why += ", because capitals sort before lower case"
 	}
-	isOfTable := func(key string) bool { return a.Host.TableOf(key) != nil }
-	if a.Host.CanSpread() && !slices.ContainsFunc(keys, isOfTable) {
+	if a.canSuggestSpread(r, keys) {
 		r.Suggestion = "SPREAD"
 		return []string{why, "SPREAD puts them on different nodes, to show " + phases}
 	}
@@ -199,18 +238,21 @@ func (a *Admin) ExplainCommit(r *result.Result, coordinator string) {
 	a.recordMisses(r, coordinator)
 	if w := a.checkTriggers(r, coordinator); w.Code != "" {
 		stmt.Warn(r, w)
-	} else if isOnePhase(r) && a.cluster != nil && r.CommitTS != 0 {
+	} else if isOnePhase(r) && r.CommitTS != 0 {
 		r.Notes = append(r.Notes, a.placementHint(r)...)
 	}
 }
 
-// ExplainAutocommit adds to the result of a statement that has committed several keys why it has missed a
-// fault or a breakpoint. A write of one key more likely prepares the data for a later commit.
+// ExplainAutocommit is ExplainCommit for a statement that has committed several keys by itself. A write of one
+// key more likely prepares the data for a later commit.
 func (a *Admin) ExplainAutocommit(r *result.Result, coordinator string) {
-	if r.Auto.CommitTS != 0 {
-		a.warnOfKeptRule(r)
+	if r.Auto.CommitTS == 0 {
+		return
 	}
-	if r.Auto.CommitTS == 0 || (!a.hasNoVote() && len(a.armedTriggers()) == 0) {
+	a.warnOfKeptRule(r)
+	hasTriggers := a.hasNoVote() || len(a.armedTriggers()) > 0
+	mayNeedHint := a.mayGiveHint(r) && writesNamedKeys(r.Stmt)
+	if !hasTriggers && !mayNeedHint {
 		return
 	}
 	commit := &result.Result{
@@ -218,7 +260,21 @@ func (a *Admin) ExplainAutocommit(r *result.Result, coordinator string) {
 		File: r.File, Line: r.Line,
 	}
 	a.recordMisses(commit, coordinator)
+	var w warning.Warning
 	if n := len(commit.Participants); n > 1 || (n == 1 && len(a.writtenKeys(commit)) > 1) {
-		stmt.Warn(r, a.checkTriggers(commit, coordinator))
+		w = a.checkTriggers(commit, coordinator)
 	}
+	if w.Code != "" {
+		stmt.Warn(r, w)
+	} else if mayNeedHint && isOnePhase(commit) {
+		r.Notes = append(r.Notes, a.placementHint(commit)...)
+		r.Suggestion = commit.Suggestion
+	}
+}
+
+// writesNamedKeys reports whether st can write several keys that the user has named, as MSET does and SQL does not.
+func writesNamedKeys(st lang.Stmt) bool {
+	row := lang.RowOf(st)
+	_, isOfOneKey := stmt.OpOf(st)
+	return row.Group == lang.GroupData && row.Does.Has(trait.Writes) && !isOfOneKey
 }

@@ -4,11 +4,17 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+
+	"conclave/engine/protocol/nodename"
 )
 
 // Divide returns the keys of CLUSTER SPLIT that put keys on as many of numNodes nodes as possible. If nodes are
 // left, the keys also divide the other groups, the first ones first. All lists of keys must be sorted.
-func Divide(keys []string, others [][]string, numNodes int) []string {
+// participants has the nodes that get keys first, because a crash point or a breakpoint is armed there.
+func Divide(keys []string, others [][]string, numNodes int, participants []string, names nodename.Table) []string {
+	if len(participants) > 0 {
+		return splitKeys([][]string{keys}, numNodes, Faults{Participants: participants, names: names})
+	}
 	var neighbours [][]string
 	for i := range len(keys) - 1 {
 		neighbours = append(neighbours, keys[i:i+2])

@@ -40,7 +40,7 @@ type Faults struct {
 	// the script can still look at the participants.
 	Coordinators []string
 
-	names nodename.Table // of the nodes; only Advise sets it
+	names nodename.Table // of the nodes; Advise and Divide set it
 }
 
 // Commit is an attempt to commit several keys that are on one node.
