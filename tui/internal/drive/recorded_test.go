@@ -128,6 +128,30 @@ func TestSaveKeepsSteps(t *testing.T) {
 	}
 }
 
+// Each statement here is typed at a crash point, but breakpoints would give another trace.
+func TestSaveKeepsStepsIfTheReplayDiffers(t *testing.T) {
+	r := newRehearsal(t)
+	stepTo := func(node, point string) {
+		for r.UnderWay() {
+			r.Player().Step()
+			if last := r.sess.Cluster().Trace(1)[0]; last.Node == node && last.Event == point {
+				return
+			}
+		}
+		t.Fatalf("%s has not reached %s", node, point)
+	}
+	playLine(t, r.Driver, "SET protocol three-phase")
+	startLine(t, r.Driver, "MSET joe 1 zoe 2")
+	stepTo("n2", "vote.sent")
+	startLine(t, r.Driver, "other: PUT zoe 9")
+	startLine(t, r.Driver, "KILL n3")
+	stepTo("n2", "abort.received")
+	playLine(t, r.Driver, "RECOVER n3")
+	if rewritten, stepped := r.save(); rewritten != stepped {
+		t.Errorf("SAVE wrote\n%s\nwant\n%s", rewritten, stepped)
+	}
+}
+
 func TestOneKeyPressForEachTypedStatement(t *testing.T) {
 	r := newRehearsal(t)
 	r.crashAtCommitPoint()
