@@ -248,7 +248,7 @@ func TestRewrittenRehearsalsRepeatTheRun(t *testing.T) {
 		r.actAtRandom(rand.New(rand.NewPCG(uint64(seed), 0)), isTypical)
 		rewritten, stepped := r.save()
 		// The clock keeps its steps if it has stopped between two timers of one instant, which ADVANCE cannot do.
-		firstStep, endOfPause := strings.Index(rewritten, "\nSTEP "), strings.Index(rewritten, "\nRUN ")
+		firstStep, endOfPause := strings.Index(rewritten, "\nSTEP "), strings.Index(rewritten, "\nBREAK CLEAR")
 		if isTypical && (endOfPause < 0 || (0 <= firstStep && firstStep < endOfPause)) {
 			t.Errorf("seed %d: the pause is no breakpoint in\n%s", seed, rewritten)
 		}
