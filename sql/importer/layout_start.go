@@ -7,6 +7,9 @@ import (
 
 // This file has the guess about the table's first line, and the three checks of that guess. See layout.go.
 
+// maxFirstLines is the number of lines that are checked on each side of the table's start.
+const maxFirstLines = 50
+
 // guessStart returns the index of the table's first line. That is Lines[l.plain], unless the lines just above it belong
 // to the table, as the headers ",a" and "# x,y" do.
 func (l *layout) guessStart() int {
@@ -134,11 +137,8 @@ func (l *layout) checkTitles() *Line {
 	if isSure && l.header != "off" {
 		return nil
 	}
-	hasHeader := e.ForHeader || (l.columns == nil && !e.ForData)
-	if l.header != "" || l.HasRowNames {
-		hasHeader = l.header != "off"
-	}
-	titles := l.Lines[l.titlesAboveEmptyRow(l.first):l.first]
+	hasHeader := l.expectsHeader(e)
+	titles := l.Lines[max(l.titlesAboveEmptyRow(l.first), l.first-maxFirstLines):l.first]
 	mayBeOneColumn := l.mayBeOneColumn(titles, table)
 	i := slices.IndexFunc(titles, func(title Line) bool {
 		switch {
@@ -207,9 +207,6 @@ func (f *File) titlesAboveData() int {
 
 func (latest) mayBeRow(title Line) bool { return title.HasSeparator() && !hasHash(title) }
 
-// maxFacts is the number of lines in which checkLaterHeaders looks for a header.
-const maxFacts = 50
-
 // checkLaterHeaders returns the lines below the first that may be the header, because the lines above them may be
 // facts about the table:
 //
@@ -234,8 +231,8 @@ func (l *layout) checkLaterHeaders() (headers []Line) {
 	// followsGap and followsNote say what is between a line and the last row above it.
 	followsGap, followsNote := false, false
 	widthAbove := head.Width
-	for i := 1; i < min(len(lines), maxFacts); i++ {
-		line, sample := lines[i], lines[i:min(i+1+maxFacts, len(lines))]
+	for i := 1; i < min(len(lines), maxFirstLines); i++ {
+		line, sample := lines[i], lines[i:min(i+1+maxFirstLines, len(lines))]
 		followsGap = followsGap || l.followsEmptyRow(line)
 		followsNote = followsNote || (hasHash(line) && hasNumberSign(line))
 		isUnlike := followsNote || isWrittenUnlike(head, sample, followsGap)
@@ -274,7 +271,12 @@ func (l *layout) mayBeHeader(lines []Line, followsGap, isUnlike bool) bool {
 	if slices.ContainsFunc(line.Cells, isQuantity) {
 		return false
 	}
-	// Counting takes time, so a look at the next two lines comes first.
+	// Counting takes time, so it is limited to the first columns, and a look at the next two lines comes first.
+	const maxColumns = 30
+	lines = slices.Clone(lines)
+	for i, line := range lines {
+		lines[i].Cells = line.Cells[:min(len(line.Cells), maxColumns)]
+	}
 	if !followsGap && !isUnlike && countVotes(lines[:min(3, len(lines))], l.columns).header == 0 {
 		return false
 	}
