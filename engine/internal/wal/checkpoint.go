@@ -116,6 +116,9 @@ func (c *Checkpoint) Advance() (done bool) {
 	return false
 }
 
+// IsRenamed reports whether recovery would read the checkpoint, so that only the truncation of the log is left.
+func (c *Checkpoint) IsRenamed() bool { return c.renamed }
+
 // Complete performs all steps after Finish synchronously, in no virtual time.
 func (l *Log) Complete(c *Checkpoint) error {
 	if err := l.Sync(); err != nil {
