@@ -3,6 +3,7 @@ package admin
 import (
 	"slices"
 
+	"conclave/engine"
 	"conclave/engine/crashpoint"
 	"conclave/repl/lang/warning"
 	"conclave/repl/result"
@@ -38,13 +39,21 @@ type MissedCrash struct {
 	OtherNode string
 }
 
+// armedByKill returns the armed crash points that have an entry in a.crashPoints. The model checker arms others
+// without a statement.
+func (a *Admin) armedByKill() []engine.ArmedCrashPointView {
+	return slices.DeleteFunc(a.cluster.ArmedCrashPoints(), func(armed engine.ArmedCrashPointView) bool {
+		return armed.Number > len(a.crashPoints)
+	})
+}
+
 // recordMisses records the commit with result r in each armed crash point that it cannot have reached. It keeps an
 // earlier commit that had as many participants, because a script is about its widest commit.
 func (a *Admin) recordMisses(r *result.Result, coordinator string) {
 	if len(a.crashPoints) == 0 {
 		return
 	}
-	for _, armed := range a.cluster.ArmedCrashPoints() {
+	for _, armed := range a.armedByKill() {
 		recorded := &a.crashPoints[armed.Number-1].missedBy
 		if len(r.Participants) <= recorded.numParticipants {
 			continue
@@ -96,7 +105,7 @@ func (a *Admin) MissedCrashOf(recovered []string) (_ MissedCrash, exists bool) {
 		return MissedCrash{}, false
 	}
 	down := a.downNodes()
-	for _, armed := range a.cluster.ArmedCrashPoints() {
+	for _, armed := range a.armedByKill() {
 		if !slices.Contains(recovered, armed.Node) || slices.Contains(down, armed.Node) {
 			continue
 		}
