@@ -2,7 +2,6 @@ package explore
 
 import (
 	"fmt"
-	"slices"
 
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
@@ -106,11 +105,4 @@ func (run *runner) onBackgroundResult(r *session.Result) bool {
 		run.invariantError = r.Error.Message
 	}
 	return r.By != ""
-}
-
-// hasBackgroundWork reports whether transactions may begin that no thread's statements predict.
-func (p *Program) hasBackgroundWork() bool {
-	return len(p.gates) > 0 || slices.ContainsFunc(p.setup, func(st lang.Statement) bool {
-		return lang.RowOf(st.Node).Group == lang.GroupSaga
-	})
 }

@@ -65,8 +65,7 @@ func (run *runner) chargeDelays(list []transition, oldest transition) []transiti
 // findForced returns the oldest event if the budgets allow no other transition. The search then need not store
 // the state, and checks the history at the end of such a sequence, as it does after independent transitions.
 func (run *runner) findForced() (tr transition, found bool) {
-	crashesLeft := run.limits.crashes - run.used.crashes
-	mayCrash := crashesLeft > 1 || (crashesLeft == 1 && (!run.reduce || run.crashTarget != 0))
+	mayCrash := run.mayAnyNodeCrash() || run.crashTarget != 0
 	if mayCrash || run.isLossy() || run.numDelays < run.schedule.maxDelays {
 		return tr, false
 	}

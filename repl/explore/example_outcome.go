@@ -27,7 +27,7 @@ type unknownResult struct {
 // still lacks a later outcome. It omits a crash that unsynced records survive, because a reader of the script
 // could not tell that they do.
 func (x *expander) openUnknownResults(tr transition) (list []unknownResult) {
-	if x.goals == nil || tr.kept > 0 {
+	if x.goals == nil || tr.tails > 0 {
 		return nil
 	}
 	run := x.runner

@@ -105,29 +105,6 @@ func TestStatesWithoutReduction(t *testing.T) {
 	}
 }
 
-func TestWhichProgramsAreReduced(t *testing.T) {
-	for script, want := range map[string]bool{
-		"ann: BEGIN; GET a; PUT a 1; ROLLBACK": true, "ann: BEGIN PESSIMISTIC; SCAN; COMMIT": true,
-		"SET deadlock detect\nSET mode pessimistic\nann: GET a":       true,
-		"SET deadlock wait-die\nann: GET a":                           false,
-		"SET deadlock wound-wait\nann: GET a":                         false,
-		"SET mode locking\nann: GET a":                                true,
-		"SET lock-timeout 1s\nann: GET a":                             false,
-		"ann: BEGIN LOCKING; COMMIT":                                  true,
-		"ann: BEGIN; GET a FOR SHARE; COMMIT":                         false,
-		"ann: BEGIN; GET a; SELECT 1; COMMIT":                         false,
-		"CREATE TABLE t (k INT PRIMARY KEY, a INT);\nann: INCR t/1/a": false,
-		"ann: GET a; KILL n2":                                         false,
-		"ann: GET a; KILL bob":                                        false,
-		"ann: GET a; PARTITION n1 | n2 n3":                            false,
-		"WHEN w PREFIX a DO INCR b\nann: PUT a 1":                     false,
-	} {
-		if got := mustRead(t, script+"\nbob: GET b\n").isReducible(); got != want {
-			t.Errorf("%q: got %v", script, got)
-		}
-	}
-}
-
 func TestWhichStatementsMayBeIndependent(t *testing.T) {
 	for text, want := range map[string]engine.OpKind{
 		"GET a": engine.OpGet, "PUT a 1": engine.OpPut, "COMMIT": engine.OpCommit, "BEGIN": 0, "ROLLBACK": 0,

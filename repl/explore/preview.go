@@ -59,7 +59,7 @@ func (s *search) maybePreview() {
 	case bounded.violation != "":
 		p.violating = bounded
 	case !p.isCutShort && s.options.Preview != nil:
-		s.options.Preview(bounded.report().previewText())
+		s.options.Preview(bounded.report().previewText(s.advice()))
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 
 	"conclave/engine"
 	"conclave/engine/operation"
-	"conclave/engine/safety"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
 	"conclave/repl/session"
@@ -23,8 +22,8 @@ func (run *runner) findIndependent() (tr transition, found bool) {
 			return tr, true
 		}
 	}
-	// With two or more crashes left, any node may crash, so nothing is independent.
-	if run.limits.crashes-run.used.crashes > 1 || run.mayCancel() {
+	// A VOTE decides which request is refused by the moment at which it runs.
+	if run.mayAnyNodeCrash() || run.mayCancel() || run.willRun(trait.ForcesOutcome) {
 		return tr, false
 	}
 	p := run.pendingInput()
@@ -37,6 +36,32 @@ func (run *runner) findIndependent() (tr transition, found bool) {
 		return pack(m, run.program.names), true
 	}
 	return tr, false
+}
+
+// runningCompound returns the compound statement that session i has started and that may start another operation,
+// or nil.
+func (run *runner) runningCompound(i int) *step {
+	t := &run.threads[i]
+	if !t.busy {
+		return nil
+	}
+	st := &run.program.threads[i].stmts[t.next-1]
+	if !st.isCompound || run.isOnlyCommitting(i) {
+		return nil
+	}
+	return st
+}
+
+// isOnlyCommitting reports whether the statement that session i waits for has nothing left to do but commit. That is
+// true of a COMMIT, and of an autocommit MSET of the only writer: its writes take no lock, and it is never retried
+// (hasOneWriter).
+func (run *runner) isOnlyCommitting(i int) bool {
+	t := &run.threads[i]
+	st := &run.program.threads[i].stmts[t.next-1]
+	if _, isMSet := st.Node.(lang.MSet); isMSet {
+		return !t.open && run.reductions.OneWriter
+	}
+	return st.op.Kind == engine.OpCommit && !st.isCompound
 }
 
 // mayCancel reports whether a client may cancel its current or next statement with ROLLBACK. The
@@ -64,8 +89,9 @@ func rollsBack(st *step) bool {
 func (run *runner) pendingInput() *engine.PendingInput {
 	p := &run.pendingBuf
 	*p = engine.PendingInput{
-		Claims: p.Claims[:0],
-		Lossy:  run.isLossy(),
+		Claims:   p.Claims[:0],
+		Compound: p.Compound[:0],
+		Lossy:    run.isLossy(),
 	}
 	if run.crashTarget != 0 {
 		p.Victim = run.program.names.Name(int(run.crashTarget))
@@ -75,6 +101,15 @@ func (run *runner) pendingInput() *engine.PendingInput {
 		txn := uint64(0)
 		if t.open {
 			txn = run.txnOf(i)
+		}
+		if st := run.runningCompound(i); st != nil {
+			p.Compound = append(p.Compound, run.txnOf(i))
+			// A statement that only reads is not retried, so its operations are those of one transaction.
+			if !t.open && !st.writes() {
+				st.addClaims(p, i, run.txnOf(i))
+			} else {
+				txn = st.addClaims(p, i, txn)
+			}
 		}
 		rest := run.program.threads[i].stmts[t.next:]
 		for k := range rest {
@@ -89,13 +124,33 @@ type footprint struct {
 	op               engine.Op          // zero unless the statement is a single operation
 	accesses         []engine.KeyAccess // a zero span stands for all keys
 	boundary         lang.Boundary
+	does             lang.Traits
 	mayBeIndependent bool // it can be independent inside an open transaction
+	// isCompound means that the event that completes one of its operations can start another, as in MGET, and in
+	// COMMIT AND CHAIN. The engine's footprint of that event does not include the next operation.
+	isCompound bool
+}
+
+// computeFootprints sets the footprint of each statement of the threads.
+func (p *Program) computeFootprints() {
+	locksReads, isPostgres := p.contains(selectsLocking), p.contains(selectsPostgres)
+	for _, t := range p.threads {
+		for i := range t.stmts {
+			st := &t.stmts[i]
+			st.computeFootprint(locksReads)
+			// In that dialect, COMMIT rolls a failed block back, and ROLLBACK TO releases locks.
+			if isPostgres && (st.op.Kind == engine.OpCommit || st.op.Kind == engine.OpRollbackTo) {
+				st.mayBeIndependent = false
+			}
+		}
+	}
 }
 
 // computeFootprint sets the footprint. locksReads means that the statement may run under two-phase locking.
 func (st *step) computeFootprint(locksReads bool) {
 	st.KeepText() // caches the statement's canonical text, which every execution needs
 	st.boundary = lang.BoundaryOf(st.Node)
+	st.does = lang.RowOf(st.Node).Does
 	ops, mayAccessAny := session.AccessOf(st.Node)
 	for _, op := range ops {
 		// A lock conflicts as a write does, and can be on a wait-for cycle.
@@ -113,7 +168,10 @@ func (st *step) computeFootprint(locksReads bool) {
 	if _, commits := st.Node.(lang.Commit); commits {
 		st.op = engine.Op{Kind: engine.OpCommit}
 	}
-	st.mayBeIndependent = st.op.Kind != 0 && len(st.before) == 0 && lang.CheckLimits(st.Node) == ""
+	// A locking scan alternates between reads and locks, and a wait policy can give up locks.
+	hasSeveralRequests := (st.op.Kind == engine.OpScan && st.op.Locks()) || st.op.IfLocked != 0
+	st.isCompound = (st.op.Kind == 0 && len(st.accesses) > 0) || hasSeveralRequests || st.boundary.Chains()
+	st.mayBeIndependent = st.op.Kind != 0 && !st.isCompound && len(st.before) == 0 && lang.CheckLimits(st.Node) == ""
 }
 
 // writes reports whether the statement may write or lock a key.
@@ -145,56 +203,9 @@ func (run *runner) isNextIndependent(i int, p *engine.PendingInput) bool {
 		run.cluster.Explorer().OpIndependent(run.txnOf(i), st.op, p)
 }
 
-// isReducible reports whether partial-order reduction applies: the program only runs transactions,
-// with no faults or range changes of its own.
-func (p *Program) isReducible() bool {
-	if p.missingRule() != safety.Nothing {
-		return false // the reductions rely on the rules, such as that a prepared transaction guards its keys
-	}
-	for _, st := range p.setup {
-		if set, is := st.Node.(lang.Set); is && set.Name == "lock-timeout" {
-			return false // a wait can time out at any moment
-		}
-		if lang.RowOf(st.Node).Does.Has(trait.ForcesOutcome | trait.DisturbsMessages) {
-			return false // VOTE, DROP and DUP hit the first request to come along, whatever its keys
-		}
-		if createsTable(st.Node) {
-			return false // the write of a column also reads and writes others, to check its row
-		}
-	}
-	for _, t := range p.threads {
-		for i := range t.stmts {
-			switch t.stmts[i].Node.(type) {
-			case lang.Begin, lang.Commit, lang.Rollback:
-				// The event that ends a transaction would allocate the timestamp of the chained one.
-				if t.stmts[i].boundary.Chains() {
-					return false
-				}
-				continue
-			}
-			if op, is := session.OpOf(t.stmts[i].Node); !is || op.Lock != 0 || op.IfLocked != 0 {
-				return false
-			}
-		}
-	}
-	return !p.contains(preventsDeadlocks) && !p.hasOwnFaults() && !p.hasBackgroundWork()
-}
-
-func createsTable(st lang.Stmt) bool {
-	file, isImport := st.(lang.Import)
-	return lang.TreeOf(st) != nil || (isImport && file.Table != "")
-}
-
-// preventsDeadlocks reports whether st selects wait-die or wound-wait, or is a BEGIN RETRY. The reductions
-// assume that only a cycle aborts a waiter, and that an aborted transaction leaves nothing behind.
-func preventsDeadlocks(st lang.Stmt) bool {
-	switch st := st.(type) {
-	case lang.Begin:
-		return st.Retry
-	case lang.Set:
-		return st.Name == "deadlock" && st.Word != "detect"
-	}
-	return false
+func selectsPostgres(st lang.Stmt) bool {
+	set, _ := st.(lang.Set)
+	return set.Name == "dialect" && set.Word == "postgres"
 }
 
 // selectsLocking reports whether st selects two-phase locking. To the reductions, every read of such a program

@@ -38,6 +38,7 @@ type Report struct {
 	previews *previews
 	// smallerSearch names a search that ends, if this one is known to be too large. Otherwise it is "".
 	smallerSearch string
+	advice        string // see search.advice
 	// unfiredInBudget is like Unfired for a search with a budget of delays, in which it is no failure.
 	unfiredInBudget []armedPoint
 	together        *togetherTable // nil without Options.Together
@@ -64,7 +65,7 @@ func (s *search) report() *Report {
 	r := &Report{
 		States: len(s.states), Choices: len(s.edges), Ends: len(s.terminals), program: s.program,
 		limits: s.limits, stopped: s.stopped, Wrong: s.program.withMissingRule(s.violation),
-		covered: s.progress(), schedule: s.schedule, smallerSearch: s.smallerSearch(),
+		covered: s.progress(), schedule: s.schedule, smallerSearch: s.smallerSearch(), advice: s.advice(),
 	}
 	switch {
 	case s.full && !s.isOutOfStates():

@@ -165,8 +165,8 @@ func lineWriter(b *strings.Builder) func(format string, args ...any) {
 	}
 }
 
-// previewText returns the results of a preview, for a reader who waits for the full search.
-func (r *Report) previewText() string {
+// previewText returns the results of a preview, for a reader who waits for the full search, and the advice on that.
+func (r *Report) previewText(advice string) string {
 	var b strings.Builder
 	line := lineWriter(&b)
 	line("A quick search with %v has found no violation.", r.schedule)
@@ -178,6 +178,7 @@ func (r *Report) previewText() string {
 		line("A run can end blocked.")
 	}
 	line("The full search goes on, and may find more.")
+	line("%s", advice)
 	line("")
 	return b.String()
 }
@@ -246,6 +247,9 @@ func (r *Report) writeCoverage(line func(string, ...any)) {
 		}
 		line("The results include those of %s with %v (%s more).", search, p.last,
 			phrase.Count(p.numStates, "state"))
+	}
+	if r.advice != "" {
+		line("%s", r.advice)
 	}
 	if r.smallerSearch != "" {
 		line("%s", r.smallerSearch)

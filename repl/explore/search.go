@@ -38,6 +38,7 @@ type Options struct {
 	Preview func(text string)
 
 	isSequential bool // see schedule
+	isReference  bool // see runOptions
 }
 
 // DefaultStates is the default limit on states, about 200 MB.
@@ -189,7 +190,9 @@ func (p *Program) search(o Options) (*search, error) {
 	}
 	s.schedule = schedule{isBounded: o.HasDelays, maxDelays: o.Delays, isSequential: o.isSequential}
 	s.together = o.Together
-	s.limits, s.expect, s.reduce = faultCounts{o.Crashes, o.Drops, o.Dups}, o.Expect, p.isReducible()
+	s.limits = faultCounts{o.Crashes, o.Drops, o.Dups}
+	s.expect = o.Expect
+	s.isReference = o.isReference
 	run, err := p.start(s.runOptions)
 	if err != nil {
 		return nil, err
@@ -198,9 +201,18 @@ func (p *Program) search(o Options) (*search, error) {
 	s.isReplicated = run.cluster.Replicas() > 1
 	s.nodes, s.exact = p.involvedNodes(run.cluster, o.Crashes), o.NoReduction
 	s.hasOwnCrashes = p.explores(withTrait(trait.CrashesNode)) || len(run.cluster.ArmedCrashPoints()) > 0
-	s.reduce = s.reduce && !s.hasOwnCrashes
-	if s.reduce && !o.NoReduction {
-		s.reductions = p.reductions(o.Crashes >= len(run.cluster.NodeNames()))
+	if o.isReference {
+		s.nodes = run.cluster.NodeNames()
+		s.allPoints = true
+		s.exact = true
+		return s, nil
+	}
+	kind, _ := p.worstObstacle()
+	s.reduce = kind.AllowsPartialOrder()
+	if kind.AllowsFurther() && !p.stopOnError && !o.NoReduction {
+		s.reductions = p.reductions(o.Crashes+p.maxOwnCrashes() >= len(run.cluster.NodeNames()))
+		// The reductions begin only after the script's own crashes, and have not seen the probes before that.
+		s.reductions.SkipProbes = s.reductions.OneWriter || !s.hasOwnCrashes
 	}
 	return s, nil
 }
@@ -211,7 +223,7 @@ func (p *Program) search(o Options) (*search, error) {
 func (s *search) crashTargets(left int) []uint8 {
 	list := []uint8{0}
 	for _, n := range s.nodes {
-		if left == 1 && s.reduce {
+		if left == 1 && s.choosesTarget() {
 			list = append(list, nodeNumber(n, s.program.names))
 		}
 	}

@@ -21,7 +21,7 @@ type transition struct {
 	spendsDelay bool                  // see delays.go
 	message     uint32
 	crashAt     crashSite // crash point hit during the step, or 0
-	kept        uint8     // for a crash: how many unsynced records survive
+	tails       uint16    // for a crash: which unsynced records survive; see runner.chooseTails
 	crashTarget uint8     // for a crash or the initial step: the node that may crash next, or 0
 }
 

@@ -153,7 +153,7 @@ func (w *worker) expand(r rank, omitted int32) *expansion {
 	isTerminal := x.isIdle && len(regular) == 0
 	count := len(regular) + len(faults)
 	// If the runner will leave this state more than once, record a step to return to.
-	mayRepeat := x.goals != nil || slices.ContainsFunc(x.nodes, x.mayCrash)
+	mayRepeat := x.goals != nil || w.runner.awaitsOwnCrash || slices.ContainsFunc(x.nodes, x.mayCrash)
 	if count > 1 || (count == 1 && (isTerminal || mayRepeat)) {
 		w.steps = append(w.steps, w.tape.Step())
 	}
@@ -194,17 +194,14 @@ func (x *expander) tryFault(tr transition) {
 // try applies a transition. If the budget allows a crash, it applies the transition again with a
 // crash at each point that it reaches, and with each number of surviving unsynced records.
 func (x *expander) try(tr transition) {
-	points, unsynced := x.visit(tr)
-	if tr.crashes() {
-		x.tryTornTails(tr, unsynced)
-		return
-	}
+	points, lastTails := x.visit(tr)
+	x.tryTornTails(tr, lastTails)
 	for _, p := range points {
 		if x.mayCrash(p.node) {
 			for _, tr.crashTarget = range x.crashTargets(x.options.Crashes - x.used.crashes - 1) {
-				tr.crashAt, tr.kept = crashSiteOf(p, x.runner.program.names), 0
-				_, unsynced := x.visit(tr)
-				x.tryTornTails(tr, unsynced)
+				tr.crashAt = crashSiteOf(p, x.runner.program.names)
+				_, lastTails := x.visit(tr)
+				x.tryTornTails(tr, lastTails)
 			}
 		}
 	}
@@ -231,20 +228,21 @@ func (run *runner) distinctCrashPoints(tr transition) (points []point) {
 	return points
 }
 
-// tryTornTails repeats a crash for each non-zero number of unsynced records that could survive it.
+// tryTornTails repeats a transition for each further choice of the unsynced records that survive its crashes.
 // A sequential search tries none, because its scripts do not choose a seed.
-func (x *expander) tryTornTails(tr transition, unsynced int) {
+func (x *expander) tryTornTails(tr transition, lastTails int) {
 	if x.schedule.isSequential {
 		return
 	}
-	for tr.kept = 1; int(tr.kept) <= unsynced; tr.kept++ {
+	for tails := 1; tails <= lastTails; tails++ {
+		tr.tails = uint16(tails)
 		x.visit(tr)
 	}
 }
 
 // visit applies one transition and records the successor. It returns the crash points that are
-// worth trying, and the number of unsynced records if the transition itself crashed a node.
-func (x *expander) visit(tr transition) (points []point, unsynced int) {
+// worth trying, and the last choice of tails for the transition's own crashes.
+func (x *expander) visit(tr transition) (points []point, lastTails int) {
 	if x.broken {
 		return nil, 0
 	}
@@ -263,7 +261,7 @@ func (x *expander) visit(tr transition) (points []point, unsynced int) {
 	default:
 		points = x.runner.distinctCrashPoints(tr)
 	}
-	unsynced = x.runner.unsynced
+	lastTails = x.runner.lastTails
 	unknown := x.openUnknownResults(tr)
 	x.recordSuccessor(tr)
 	for _, u := range unknown {
@@ -271,7 +269,7 @@ func (x *expander) visit(tr transition) (points []point, unsynced int) {
 			succ.laterOutcomes = append(succ.laterOutcomes, x.laterOutcomeOf(tr, u))
 		}
 	}
-	return points, unsynced
+	return points, lastTails
 }
 
 // tryApply applies a transition, and returns an engine error or panic as a violation.
@@ -358,8 +356,8 @@ func (x *expander) enabled(regular, faults []transition) (_, _ []transition) {
 
 // mayCrash reports whether a transition from this state may crash the node.
 func (x *expander) mayCrash(node string) bool {
-	left := x.options.Crashes - x.used.crashes
-	return left > 1 || left == 1 && (!x.reduce || x.runner.program.names.Name(int(x.crashTarget)) == node)
+	isTarget := x.crashTarget != 0 && x.runner.program.names.Name(int(x.crashTarget)) == node
+	return isTarget || x.mayInjectAnywhere(x.used)
 }
 
 // maxUnbranched bounds a sequence of transitions without a stored state, which a service could continue forever.

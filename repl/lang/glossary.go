@@ -2,7 +2,9 @@ package lang
 
 import (
 	"strings"
+	"sync"
 
+	"conclave/repl/lang/obstacle"
 	"conclave/util/text/synonym"
 )
 
@@ -38,7 +40,10 @@ func helpWords() string {
 	}, "\n")
 }
 
-var notes = helpList("notes") // terms that have no lesson
+// notes returns the terms that have no lesson.
+var notes = sync.OnceValue(func() []helpEntry {
+	return parseEntries(strings.Replace(helpFile("notes")(), "{obstacles}", obstacle.Help(), 1))
+})
 
 // relatedWords returns the other names of topics, and the words of notes.
 func relatedWords() (words []string) {

@@ -2,6 +2,7 @@ package independent
 
 import (
 	"iter"
+	"slices"
 
 	"conclave/engine/internal/base"
 	"conclave/engine/internal/msg"
@@ -17,6 +18,15 @@ type Rules struct {
 
 // StaysUp reports whether node n is up and cannot crash.
 func (r Rules) StaysUp(n base.NodeID) bool { return r.IsUp(n) && n != r.MayCrash }
+
+// IsCompound reports whether an answer to the client of transaction id may start another operation.
+func (r Rules) IsCompound(id base.TxnID) bool { return slices.Contains(r.Compound, uint64(id)) }
+
+// MayResume reports whether the delivery of m to a node may answer such a client. Only the node of
+// its coordinator can do that.
+func (r Rules) MayResume(to base.NodeID, m msg.Message) bool {
+	return to == m.Head().Node && r.IsCompound(m.Head().Txn)
+}
 
 // DeliveryIndependent reports whether the delivery of m is independent.
 func (r Rules) DeliveryIndependent(from, to base.NodeID, m msg.Message) bool {
@@ -84,14 +94,19 @@ func (r Rules) IsAlone(id base.TxnID) bool {
 // goes to another node, so that its delivery is a separate choice, or its local delivery is
 // independent.
 func (r Rules) SendIndependent(n base.NodeID, m msg.Message) bool {
-	to := m.Head().Node
-	if m.ToParticipant() {
-		to = r.NodeOf(m.Head().Range.Range)
-	}
+	to := r.RecipientOf(m)
 	if to == n {
 		return r.DeliveryIndependent(n, to, m)
 	}
 	return r.StaysUp(to)
+}
+
+// RecipientOf returns the node to which m goes.
+func (r Rules) RecipientOf(m msg.Message) base.NodeID {
+	if m.ToParticipant() {
+		return r.NodeOf(m.Head().Range.Range)
+	}
+	return m.Head().Node
 }
 
 // StepIndependent reports whether a step with footprint fp, taken by the coordinator of transaction

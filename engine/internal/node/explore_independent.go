@@ -14,16 +14,16 @@ import (
 // Independent reports whether the pending event e commutes with everything that can happen before
 // it, so that the model checker need not try other orders (package independent).
 func (w *World) Independent(e *sim.Event, future independent.Future) bool {
-	if !w.groups.isEmpty() { // with replication, any crash affects every range
-		return false
-	}
-	if w.Shared.Settings.Deadlock != base.DetectDeadlocks { // any wait may abort a transaction
+	if !w.allowsIndependence() {
 		return false
 	}
 	rules := independent.Rules{World: worldView{w}, Future: future}
 	switch e.Kind {
 	case sim.Deliver:
-		return !future.Lossy && rules.DeliveryIndependent(e.From, e.To, e.Msg) ||
+		if rules.MayResume(e.To, e.Msg) {
+			return false
+		}
+		return (!future.Lossy && rules.DeliveryIndependent(e.From, e.To, e.Msg)) ||
 			w.mayGoFirst(rules, e.Msg, false)
 	case sim.SyncEnd:
 		return w.Nodes[e.To].syncIndependent(rules)
@@ -34,9 +34,23 @@ func (w *World) Independent(e *sim.Event, future independent.Future) bool {
 // OpIndependent is Independent for a client's next operation on t, or for its COMMIT if op is nil.
 func (w *World) OpIndependent(t *Txn, op *txn.Op, future independent.Future) bool {
 	rules := independent.Rules{World: worldView{w}, Future: future}
-	return w.groups.isEmpty() && rules.StaysUp(t.Node) &&
-		w.Shared.Settings.Deadlock == base.DetectDeadlocks &&
+	return w.allowsIndependence() && rules.StaysUp(t.Node) &&
 		rules.StepIndependent(t.ID, t.Node, t.OpFootprint(op))
+}
+
+// allowsIndependence reports whether transactions affect each other only in the ways that package
+// independent knows of.
+func (w *World) allowsIndependence() bool {
+	switch {
+	// With replication, any crash affects every range.
+	case !w.groups.isEmpty():
+		return false
+	// Any wait may abort a transaction.
+	case w.Shared.Settings.Deadlock != base.DetectDeadlocks:
+		return false
+	}
+	// An armed no vote hits the first writer that reaches its node, whatever the keys.
+	return w.Reductions.OneWriter || !slices.ContainsFunc(w.Nodes[1:], (*Node).HasNoVote)
 }
 
 // syncIndependent reports whether the completion of the sync in flight is independent. It may
@@ -68,12 +82,16 @@ func (h *host) durableIndependent(upTo uint64, rules independent.Rules) bool {
 		}
 		switch e := &held.Item; e.Kind {
 		case effect.Send:
+			// A local message arrives in the same transition.
+			if to := rules.RecipientOf(e.Msg); to == h.node.ID && rules.MayResume(to, e.Msg) {
+				return false
+			}
 			if !rules.SendIndependent(h.node.ID, e.Msg) && !h.node.releaseMayGoFirst(rules, e.Msg) {
 				return false
 			}
 		case effect.Answer:
 			// The client may retry a failed autocommit statement, which starts a new transaction.
-			if t := h.coordinator; t.Autocommit && !t.Reply.Committed {
+			if t := h.coordinator; (t.Autocommit && !t.Reply.Committed) || rules.IsCompound(t.ID) {
 				return false
 			}
 		// These do not affect any other event.
@@ -86,7 +104,8 @@ func (h *host) durableIndependent(upTo uint64, rules independent.Rules) bool {
 	if t == nil || !t.AwaitsDurable() {
 		return true
 	}
-	if t.BasicRecord() != nil { // the argument below holds only for COMMIT
+	// The argument below holds only for COMMIT, and not for what its answer starts.
+	if t.BasicRecord() != nil || rules.IsCompound(t.ID) {
 		return false
 	}
 	// Without a remote participant no message can delay the end of the transaction. It then ends

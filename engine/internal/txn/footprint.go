@@ -84,12 +84,12 @@ func (t *Txn) OpFootprint(op *Op) (fp independent.Footprint) {
 	switch {
 	case op.Kind.OnSavepoint():
 		return independent.Footprint{Known: true}
-	// The footprint is unknown for a locking read, and for one with a wait policy such as NOWAIT.
-	case op.Lock != 0, op.IfLocked != 0:
+	// The footprint is unknown for a locking scan, and with a wait policy such as NOWAIT.
+	case op.Lock != 0 && op.Kind == view.OpScan, op.IfLocked != 0:
 		return fp
 	case t.Isolation == base.ReadCommitted, op.Kind == view.OpScan && !op.readsEachRangeInOrder():
 		return fp
-	case op.Kind == view.OpLock, t.Pessimistic && op.writes():
+	case op.locks(), t.Pessimistic && op.writes():
 		request.Writes, request.ConflictTS = true, t.Start
 	case op.Kind == view.OpScan:
 		request.Span = op.span()
@@ -121,9 +121,9 @@ func (t *Txn) EachAccess(fn func(s base.Span, writes bool)) {
 		fn(base.KeySpan(l.key), true)
 	}
 	if s := &t.statement; s.Pending && s.op.Kind == view.OpScan {
-		fn(s.op.span(), t.Locking)
+		fn(s.op.span(), t.Locking || s.op.locks())
 	} else if s.Pending {
-		fn(base.KeySpan(s.op.Key), t.Locking || !s.op.describe().OnlyReads())
+		fn(base.KeySpan(s.op.Key), t.Locking || s.op.locks() || !s.op.describe().OnlyReads())
 	}
 }
 
