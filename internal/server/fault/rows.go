@@ -61,3 +61,21 @@ func countListedObjects(v types.Value) (n int) {
 	}
 	return n
 }
+
+func (r RowValues) hasKeyOutside(other RowValues) bool {
+	for key := range r {
+		if _, isShared := other[key]; !isShared {
+			return true
+		}
+	}
+	return false
+}
+
+func (r RowValues) hasKeyIn(other RowValues) bool {
+	for key := range r {
+		if _, isShared := other[key]; isShared {
+			return true
+		}
+	}
+	return false
+}
