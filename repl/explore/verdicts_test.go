@@ -35,7 +35,7 @@ func TestViolationsAreFoundHoweverTheScriptIsWritten(t *testing.T) {
 				"CHECK SERIALIZABLE", Options{}, "G-single",
 		},
 		"the node that replaces a crashed coordinator crashes": {
-			"KILL n1\nUSE a\nPUT zoe 1 => OK | ERROR UNAVAILABLE\nBEGIN; GET zoe => 1 | NIL | ERROR UNAVAILABLE",
+			"KILL n1\na: BEGIN; PUT zoe 1 => OK; COMMIT",
 			Options{Crashes: 1, Expect: true}, "expected",
 		},
 	} {
