@@ -82,8 +82,8 @@ func (e *Explorer) Apply(t Transition) error {
 // down.
 //
 // It also completes a log sync that no message or reply is waiting for, if mayCrash is false for
-// its node: only a crash could reveal whether that sync had happened. The same goes for the steps of
-// a checkpoint. In a replicated cluster it completes every sync.
+// its node: only a crash could reveal whether that sync had happened. The same goes for the steps
+// of a checkpoint. In a replicated cluster it completes every sync.
 func (e *Explorer) RunImmediate(mayCrash func(node string) bool) []Transition {
 	defer lock(e.cluster()).Unlock()
 	return transition.RunImmediate(schedOf(e.cluster()), mayCrash)

@@ -31,8 +31,8 @@ type PendingInput struct {
 	Draws  bool        // one of those statements will allocate a timestamp
 	Lossy  bool        // messages may still be dropped or duplicated
 	Fickle bool        // a client may cancel a waiting statement
-	// Compound has the transactions whose clients may submit another operation in the event that completes the
-	// current one. Claims and Draws include those operations.
+	// Compound has the transactions whose clients may submit another operation in the event that
+	// completes the current one. Claims and Draws include those operations.
 	Compound []uint64
 }
 

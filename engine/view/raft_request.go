@@ -4,10 +4,11 @@ import "fmt"
 
 // RaftRequest has the arguments of a Raft message that names an entry of its sender's log.
 type RaftRequest struct {
-	// Kind is MsgAppendEntries (also in a heartbeat), MsgRequestVote (also in a PreVote) or MsgInstallSnapshot.
-	// It is "" in the zero value, which stands for any other message.
+	// Kind is MsgAppendEntries (also in a heartbeat), MsgRequestVote (also in a PreVote) or
+	// MsgInstallSnapshot. It is "" in the zero value, which stands for any other message.
 	Kind string
-	// Entry precedes the entries of an AppendEntries. It is the last entry of a candidate or of a snapshot.
+	// Entry precedes the entries of an AppendEntries. It is the last entry of a candidate or of a
+	// snapshot.
 	Entry EntryID
 
 	NumEntries, LeaderCommit uint64 // of an AppendEntries
@@ -26,5 +27,6 @@ func (r RaftRequest) Describe(entryName string) string {
 	case r.NumEntries == 1:
 		return fmt.Sprintf("prev %s, entry #%d", entryName, r.Entry.Index+1)
 	}
-	return fmt.Sprintf("prev %s, entries #%d–#%d", entryName, r.Entry.Index+1, r.Entry.Index+r.NumEntries)
+	first, last := r.Entry.Index+1, r.Entry.Index+r.NumEntries
+	return fmt.Sprintf("prev %s, entries #%d–#%d", entryName, first, last)
 }

@@ -21,7 +21,7 @@ func (p *Program) worstObstacle() (worst obstacle.Kind, cause string) {
 	consider := func(kind obstacle.Kind, st lang.Stmt) {
 		if kind > worst {
 			worst = kind
-			cause = lang.Canonical(st)
+			cause = lang.CanonicalFor(st, p.names)
 		}
 	}
 	for _, st := range p.setup {

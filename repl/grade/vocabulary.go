@@ -171,11 +171,11 @@ var (
 	messageStatuses = &vocabulary{noun: "value", read: strings.ToLower}
 
 	nodes = &vocabulary{noun: "node", read: readNode, readPrefix: readName,
-		advice: "write a name such as n1"}
+		advice: "write the name of one node"}
 	txns = &vocabulary{noun: "transaction", read: numbered("T"), readPrefix: readTxnPrefix,
 		advice: "write a variable such as $t, or a name such as T4"}
 	txnsAndNodes = &vocabulary{noun: "transaction or node", read: readTxnOrNode, readPrefix: readName,
-		advice: "write a variable such as $t, or a name such as T4 or n1"}
+		advice: "write a variable such as $t, a name such as T4, or the name of one node"}
 	sessions = &vocabulary{noun: "session", read: readName, advice: "write a name such as alice"}
 	numbers  = &vocabulary{noun: "number", read: numbered(""), advice: "write digits"}
 )
@@ -268,7 +268,7 @@ func readNode(word string) string {
 		if recovery.Others != "" || recovery.Node < 1 || recovery.Node > lang.MaxNodes {
 			return ""
 		}
-		return recovery.Node.String()
+		return recovery.Node.Name("")
 	}
 	if added, _ := parseStatement("ADD NODE "+lang.Quote(word), "").(lang.AddNode); added.Name == word {
 		return word

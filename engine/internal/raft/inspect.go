@@ -54,21 +54,25 @@ func HeartbeatInterval(electionTimeout base.Time) base.Time {
 	return (electionTimeout + ticksPerElection - 1) / ticksPerElection
 }
 
-// RequestOf returns the arguments of a message that names an entry, and the zero value for any other message.
+// RequestOf returns the arguments of a message that names an entry, and the zero value for any
+// other message.
 func RequestOf(m Message) view.RaftRequest {
 	switch m := m.(type) {
 	case *AppendEntries:
 		return view.RaftRequest{
-			Kind: view.MsgAppendEntries, Entry: view.EntryID{Index: m.PrevLog.Index, Term: m.PrevLog.Term},
+			Kind:       view.MsgAppendEntries,
+			Entry:      view.EntryID{Index: m.PrevLog.Index, Term: m.PrevLog.Term},
 			NumEntries: uint64(len(m.Entries)), LeaderCommit: m.LeaderCommit,
 		}
 	case *InstallSnapshot:
 		return view.RaftRequest{
-			Kind: view.MsgInstallSnapshot, Entry: view.EntryID{Index: m.Snapshot.Index, Term: m.Snapshot.Term},
+			Kind:  view.MsgInstallSnapshot,
+			Entry: view.EntryID{Index: m.Snapshot.Index, Term: m.Snapshot.Term},
 		}
 	case *RequestVote:
 		return view.RaftRequest{
-			Kind: view.MsgRequestVote, Entry: view.EntryID{Index: m.LastLog.Index, Term: m.LastLog.Term}, Term: m.Term,
+			Kind: view.MsgRequestVote, Term: m.Term,
+			Entry: view.EntryID{Index: m.LastLog.Index, Term: m.LastLog.Term},
 		}
 	}
 	return view.RaftRequest{}

@@ -48,11 +48,11 @@ const interruptEvery = 256
 type SettleResult uint8
 
 const (
-	// Settled means that no event is left in the foreground, and that the operation has finished or waits for
-	// another client.
+	// Settled means that no event is left in the foreground, and that the operation has finished or
+	// waits for another client.
 	Settled SettleResult = iota
-	// Paused means that the events must wait: for a step, for the end of a breakpoint or of an alarm, or for the
-	// background syncs of real files (syncs.go).
+	// Paused means that the events must wait: for a step, for the end of a breakpoint or of an
+	// alarm, or for the background syncs of real files (syncs.go).
 	Paused
 	// Stalled means that events ran without progress, and have moved to the background (stall.go).
 	Stalled

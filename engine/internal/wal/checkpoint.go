@@ -116,7 +116,8 @@ func (c *Checkpoint) Advance() (done bool) {
 	return false
 }
 
-// IsRenamed reports whether recovery would read the checkpoint, so that only the truncation of the log is left.
+// IsRenamed reports whether recovery would read the checkpoint, so that only the truncation of the
+// log is left.
 func (c *Checkpoint) IsRenamed() bool { return c.renamed }
 
 // Complete performs all steps after Finish synchronously, in no virtual time.
