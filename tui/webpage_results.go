@@ -129,8 +129,8 @@ func (p *pageModel) describeStep(s *scene.Scene) []webpage.Sentence {
 		ss.addStates(loadState)
 	}
 	// A screen reader cannot see the header.
-	if ss.list != nil {
-		ss.addStates(describeMissingRule(s)...)
+	if rule := describeMissingRule(s); rule != nil && ss.list != nil {
+		ss.list = append(ss.list, webpage.Sentence{Text: rule[0], IsReminder: true})
 	}
 	return ss.list
 }

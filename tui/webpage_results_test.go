@@ -98,6 +98,14 @@ func TestPageAnnouncesEachRunOfAStatement(t *testing.T) {
 	}
 }
 
+func TestPageRemindsOfAMissingRule(t *testing.T) {
+	p := newPageHarness(t, "", webpage.Page{})
+	for _, line := range []string{"SET without forced-prepare", "GET joe"} {
+		spoken := p.listen(func() { p.enter(line) })
+		checkRule(t, "the end of "+spoken, strings.HasSuffix(spoken, "The rule forced-prepare is left out."), true)
+	}
+}
+
 // This test sets webpage.Current, so it must not run in parallel.
 func TestPageStoresASpreadBeforeItsCommitPlays(t *testing.T) {
 	p := newPageHarness(t, "", webpage.Page{})

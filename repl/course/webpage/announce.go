@@ -11,6 +11,8 @@ type Sentence struct {
 	// Subject is a comparable value that identifies the event or the state that Text describes. So a result
 	// whose wording changes keeps its subject, and a statement that runs twice has two.
 	Subject any
+	// IsReminder means that it has no subject, and is spoken with every announcement.
+	IsReminder bool
 }
 
 // Texts returns the text of each sentence.
@@ -30,20 +32,23 @@ type Announcement struct {
 // Announce makes the next announcement from the sentences whose subjects the previous call did not have.
 // isPartial means that the view hides some sentences, as an open question does. They are not new when they return.
 func (p *Page) Announce(sentences []Sentence, isPartial bool) {
-	var added []string
+	var spoken []string
+	hasNews := false
 	subjects := map[any]bool{}
 	if isPartial {
 		maps.Copy(subjects, p.announced)
 	}
 	for _, s := range sentences {
 		subjects[s.Subject] = true
-		if !p.announced[s.Subject] {
-			added = append(added, s.Text)
+		isNew := !s.IsReminder && !p.announced[s.Subject]
+		if isNew || s.IsReminder {
+			spoken = append(spoken, s.Text)
 		}
+		hasNews = hasNews || isNew
 	}
 	p.announced = subjects
-	if added != nil {
-		p.announcement = Announcement{Number: p.announcement.Number + 1, Text: strings.Join(added, " ")}
+	if hasNews {
+		p.announcement = Announcement{Number: p.announcement.Number + 1, Text: strings.Join(spoken, " ")}
 	}
 }
 
