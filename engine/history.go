@@ -99,7 +99,8 @@ type Decision = check.Decision
 //	Skips func(CommittedValue) bool // if not nil, it selects the values that are left out of the sum
 type Invariant = check.Invariant
 
-// CommittedValue is the value that a transaction has committed for a key. Its fields are Txn, TS, Key and Value.
+// CommittedValue is the value that a transaction has committed for a key. Its fields are Txn, TS, Key, Value, and
+// IsRecovered, which marks a value of an earlier run on the data folder.
 type CommittedValue = check.CommittedValue
 
 // The levels of Verify and Check. CheckOwn checks each transaction at its own isolation level.

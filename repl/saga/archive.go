@@ -39,6 +39,19 @@ func stepKey(name string, n int) string {
 	return Key(name) + suffix
 }
 
+// IsRecord reports whether a key holds the record of a saga, or one of its archived steps.
+func IsRecord(key, value string) bool {
+	name, isOfSaga := strings.CutPrefix(key, Key(""))
+	if !isOfSaga {
+		return false
+	}
+	if strings.Contains(name, "/steps/") && strings.HasPrefix(value, stepPrefix) {
+		return true
+	}
+	record, _ := Parse(value)
+	return record.State != ""
+}
+
 // hasValidArchive reports whether archived and archivedPivot have values that Record.archive can
 // produce. That method always leaves at least one step in Steps.
 func (r Record) hasValidArchive() bool {

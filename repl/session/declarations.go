@@ -136,7 +136,7 @@ func (t Tooling) SetAsideNote() string {
 func (s *Sessions) keepHoldingInvariants() {
 	var kept []lang.Invariant
 	for _, st := range s.invariants {
-		if s.inspector().Invariant(new(stmt.Call), st) == nil {
+		if s.inspector().Invariant(new(stmt.Call), st, s.recordFilter()) == nil {
 			kept = append(kept, st)
 		} else {
 			s.cluster.Tooling().RemoveInvariant(st.Name) // the cluster keeps even one that is false

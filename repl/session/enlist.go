@@ -190,7 +190,7 @@ func handleInvariant(s *Sessions, call *callState, st lang.Invariant) *Error {
 		st.Span = lang.Span{HasFrom: true, From: from, HasTo: true, To: end}
 	}
 	s.violations.hasInvariant = true
-	err := s.inspector().Invariant(call.shared(), st)
+	err := s.inspector().Invariant(call.shared(), st, s.recordFilter())
 	if isSet := err == nil || err.Code == errcode.Invariant; isSet {
 		s.addInvariant(call.Place, st)
 	}

@@ -94,6 +94,13 @@ var formatCases = map[saveformat.Rule][]formatCase{
 		{6, stockTable + "INSERT INTO stock VALUES ('pen', 1);\nWHEN s PREFIX o/ DO INCR stock/pen/qty {value}\n" +
 			"a: BEGIN\na: CREATE INDEX i ON stock (qty);\nb: PUT o/1 30\na: ROLLBACK\nADVANCE 10s", "GET stock/pen/qty", "1", "31"},
 	},
+	saveformat.SumsCountRecords: {
+		{7, "MSET bob 5 zoe 5\nINVARIANT total SUM = 10\nSAGA s", "CHECK", "ERROR INVARIANT", "CHECK PASS"},
+		{7, "SAGA s\nINVARIANT total SUM = 0", "PUT a 1", "OK", "ERROR INVARIANT"},
+		// What is typed after an old run follows today's rules.
+		{7, "MSET bob 5 zoe 5\nINVARIANT total SUM = 10", "SAGA s", "OK", "OK"},
+		{7, "MSET bob 5 zoe 5\nSAGA s", "INVARIANT total SUM = 10", "OK", "OK"},
+	},
 	saveformat.WhenWaitsForFirstOffset: {
 		{6, "KILL n3\nWHEN s PREFIX a/ DURABLE DO INCR b {value}", "WHENS", "ROWS 1", "ROWS 0"},
 	},

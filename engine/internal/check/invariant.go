@@ -20,6 +20,8 @@ type Invariant struct {
 type CommittedValue struct {
 	Txn, TS    uint64
 	Key, Value string
+	// IsRecovered means that an earlier run on the data folder has committed it.
+	IsRecovered bool
 }
 
 func (inv *Invariant) covers(key string) bool {
@@ -69,9 +71,11 @@ func (m *Monitor) AddWrite(txn, ts uint64, key, value string, deleted bool) {
 	m.addAt(ts, CommittedValue{Txn: txn, TS: ts, Key: key, Value: value}, deleted)
 }
 
-// AddEarlierWrite is AddWrite for a write that precedes the run. It takes effect at timestamp 0, which spares the
+// AddRecoveredWrite is AddWrite for a write of an earlier run. It takes effect at timestamp 0, which spares the
 // monitor sorting such writes.
-func (m *Monitor) AddEarlierWrite(v CommittedValue, deleted bool) { m.addAt(0, v, deleted) }
+func (m *Monitor) AddRecoveredWrite(txn, ts uint64, key, value string, deleted bool) {
+	m.addAt(0, CommittedValue{Txn: txn, TS: ts, Key: key, Value: value, IsRecovered: true}, deleted)
+}
 
 func (m *Monitor) addAt(ts uint64, v CommittedValue, deleted bool) {
 	if !m.covers(v.Key) {

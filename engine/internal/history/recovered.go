@@ -53,8 +53,7 @@ func (st *Store) addRecoveredVersions(m *check.Monitor) {
 		st.World.CommittedState(d.ID).Versions(d.Span, func(key string, v base.Version) {
 			if v.TS <= st.recoveredTS {
 				// The versions of a key come in order.
-				committed := check.CommittedValue{Txn: uint64(v.Txn), TS: uint64(v.TS), Key: key, Value: v.Value.Data}
-				m.AddEarlierWrite(committed, v.Value.Tombstone)
+				m.AddRecoveredWrite(uint64(v.Txn), uint64(v.TS), key, v.Value.Data, v.Value.Tombstone)
 			}
 		})
 	}

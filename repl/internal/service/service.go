@@ -40,6 +40,9 @@ func ParsePosition(value string) (_ Position, ok bool) {
 	return Position{ts, key}, true
 }
 
+// NameOfKey returns the name of the service that would store its position in a key, if there is one.
+func NameOfKey(key string) (name string, ok bool) { return strings.CutPrefix(key, positionPrefix) }
+
 // covers reports whether c is at or before p.
 func (p Position) covers(c *engine.Change) bool {
 	return c.TS < p.TS || c.TS == p.TS && c.Key <= p.Key

@@ -52,6 +52,8 @@ const (
 	ServiceSkipsOnUncommittedSchema
 	// WhenWaitsForFirstOffset means that a WHEN in a data folder succeeds without having stored a new service's offset.
 	WhenWaitsForFirstOffset
+	// SumsCountRecords means that the sum of an INVARIANT includes the records that sagas and services write.
+	SumsCountRecords
 
 	// NumRules is the number of rules.
 	NumRules
@@ -69,6 +71,7 @@ var lastFormat = [NumRules]Number{
 	ServiceSkipsOnUncommittedSchema: 6,
 	WhenWaitsForFirstOffset:         6,
 	ImportOfFormat7:                 7,
+	SumsCountRecords:                7,
 }
 
 // Has reports whether a rule applies under format n. None applies if n is 0.

@@ -213,9 +213,9 @@ func (in *Inspector) SaveHistory(x *stmt.Call, file string) *result.Error {
 	return nil
 }
 
-// Invariant declares an invariant that is checked at every commit.
-func (in *Inspector) Invariant(x *stmt.Call, st lang.Invariant) *result.Error {
-	v := engine.Invariant{Name: st.Name, Keys: st.Keys, Sum: st.Sum.V}
+// Invariant declares an invariant that is checked at every commit. skips selects the values that its sum leaves out.
+func (in *Inspector) Invariant(x *stmt.Call, st lang.Invariant, skips func(engine.CommittedValue) bool) *result.Error {
+	v := engine.Invariant{Name: st.Name, Keys: st.Keys, Sum: st.Sum.V, Skips: skips}
 	v.Range.Lo, v.Range.Hi = stmt.Bounds(st.Span)
 	if err := in.Records.SetInvariant(v); err != nil {
 		return errs.From(err)
