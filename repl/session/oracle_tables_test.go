@@ -199,7 +199,14 @@ func (r *observedRun) statusTable() (got, want []string) {
 		want = append(want, map[bool]string{true: "committed", false: "aborted"}[h.Commit])
 	}
 	for i, v := range status.Records {
-		want = append(want, row(v.Node, v.Record, onlyIf(slices.Contains(status.Uncommitted, i), "uncommitted")))
+		isDown := slices.ContainsFunc(r.s.Cluster().NodeViews(), func(n view.Node) bool {
+			return n.Node == v.Node && n.State == view.NodeDown
+		})
+		cells := []any{v.Node, v.Record}
+		if status.Uncommitted != nil {
+			cells = append(cells, onlyIf(slices.Contains(status.Uncommitted, i), "uncommitted"))
+		}
+		want = append(want, row(append(cells, onlyIf(isDown, "down"))...))
 	}
 	res := r.look("STATUS " + phrase.Txn(id))
 	got = []string{row(res.Outcome, res.CommitTS, res.HasPhases)}
