@@ -96,11 +96,11 @@ type Decision = check.Decision
 //	Range HistoryRange // the keys, unless Keys is set
 //	Keys  []string
 //	Sum   int64
-//	Skips func(CommittedValue) bool // if not nil, it selects the values that are left out of the sum
+//	Skips func(CommittedValue) bool // selects values to leave out of the sum; may be nil
 type Invariant = check.Invariant
 
-// CommittedValue is the value that a transaction has committed for a key. Its fields are Txn, TS, Key, Value, and
-// IsRecovered, which marks a value of an earlier run on the data folder.
+// CommittedValue is the value that a transaction has committed for a key. Its fields are Txn, TS,
+// Key, Value, and IsRecovered, which marks a value of an earlier run on the data folder.
 type CommittedValue = check.CommittedValue
 
 // The levels of Verify and Check. CheckOwn checks each transaction at its own isolation level.
@@ -109,7 +109,8 @@ const (
 	CheckReadCommitted = check.ReadCommitted
 	CheckSnapshot      = check.Snapshot
 	CheckSerializable  = check.Serializable
-	// CheckRepeatableRead is the level of two-phase locking without Serializable. It allows phantoms.
+	// CheckRepeatableRead is the level of two-phase locking without Serializable. It allows
+	// phantoms.
 	CheckRepeatableRead = check.RepeatableRead
 
 	// The strict levels also require that a transaction follows all that ended before it began.

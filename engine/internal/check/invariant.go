@@ -12,7 +12,8 @@ type Invariant struct {
 	Range Range // the keys, unless Keys is set
 	Keys  []string
 	Sum   int64
-	// Skips, if not nil, reports whether a committed value is left out of the sum, as if its key were missing.
+	// Skips, if not nil, reports whether a committed value is left out of the sum, as if its key
+	// were missing.
 	Skips func(CommittedValue) bool
 }
 
@@ -71,8 +72,8 @@ func (m *Monitor) AddWrite(txn, ts uint64, key, value string, deleted bool) {
 	m.addAt(ts, CommittedValue{Txn: txn, TS: ts, Key: key, Value: value}, deleted)
 }
 
-// AddRecoveredWrite is AddWrite for a write of an earlier run. It takes effect at timestamp 0, which spares the
-// monitor sorting such writes.
+// AddRecoveredWrite is AddWrite for a write of an earlier run. It takes effect at timestamp 0,
+// which spares the monitor sorting such writes.
 func (m *Monitor) AddRecoveredWrite(txn, ts uint64, key, value string, deleted bool) {
 	m.addAt(0, CommittedValue{Txn: txn, TS: ts, Key: key, Value: value, IsRecovered: true}, deleted)
 }
@@ -82,7 +83,8 @@ func (m *Monitor) addAt(ts uint64, v CommittedValue, deleted bool) {
 		return
 	}
 	isSkipped := !deleted && m.Skips != nil && m.Skips(v)
-	c := change{ts: ts, txn: v.Txn, key: v.Key, from: m.current[v.Key], to: amountOf(v.Value, deleted || isSkipped)}
+	amount := amountOf(v.Value, deleted || isSkipped)
+	c := change{ts: ts, txn: v.Txn, key: v.Key, from: m.current[v.Key], to: amount}
 	// Unless it replaces a value that counts, a skipped value is no write of the invariant's keys.
 	if isSkipped && c.from == c.to {
 		return
