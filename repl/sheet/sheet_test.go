@@ -134,7 +134,7 @@ func TestInvalidFiles(t *testing.T) {
 		"ann,5\nbob,6,7\n":            "2: 3 cells here, and 2 in the first row: bob, 6, 7.",
 		"id,name,\n1,Ann,x\n":         "2: 3 cells here, and 2 in the first row",
 		"id,,name\n1,x,Ann\n":         "2: the column of x has no name.",
-		"id,a,a\n1,x,y\n":             "2: 1/a is also on line 2.",
+		"id,a,a\n1,x,y\n":             "1: two columns have the name a.",
 		"ann,5\nbob,5\" pipe\n":       `2: a " appears inside`,
 		"ann,5\nbob,\"10\nzoe,7\n":    `2: a cell that starts with "`,
 		"zo\u00eb,5\nbob,\xeb\n":      "2: this line is not valid UTF-8.",

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -75,11 +76,6 @@ var notations = map[string]notation{
 	"point": decimalPoint, "comma": decimalComma, "mdy": monthFirst, "dmy": dayFirst,
 }
 
-const (
-	decimalAdvice = "Use DECIMAL COMMA if 1.200,5 is how the file writes a number, or DECIMAL POINT for 1,200.5."
-	datesAdvice   = "Use DATES DMY if the day comes first, or DATES MDY if the month does."
-)
-
 func hasDate(kind types.Kind) bool {
 	return kind == types.Date || kind == types.Timestamp || kind == types.TimestampTZ
 }
@@ -109,10 +105,10 @@ func (f *File) notationOf(c int, col *schema.Column) (notation, *sqlerr.Error) {
 		return func(cell string) (string, bool) { return notations[f.Dates](withCentury(cell)) }, nil
 	case isNumber && !f.HasCommas:
 		withPoint, withComma := f.rules().numberNotations()
-		return f.chooseNotation(c, withPoint, withComma, decimalAdvice)
+		return f.chooseNotation(c, col, withPoint, withComma)
 	case isDate:
 		mdy, dmy := f.rules().dateNotations()
-		return f.chooseNotation(c, mdy, dmy, datesAdvice)
+		return f.chooseNotation(c, col, mdy, dmy)
 	}
 	return asWritten, nil
 }
@@ -135,8 +131,8 @@ func ungroupedBeforeExponent(read notation, mark string) notation {
 }
 
 // chooseNotation returns the one of two notations that alone fits a cell of column c. If there is no
-// such cell, but one that they read differently, it returns an error with the given advice.
-func (f *File) chooseNotation(c int, first, second notation, advice string) (notation, *sqlerr.Error) {
+// such cell, but one that they read differently, it returns an error. The column goes into col.
+func (f *File) chooseNotation(c int, col *schema.Column, first, second notation) (notation, *sqlerr.Error) {
 	var ambiguity *sqlerr.Error
 	for _, line := range f.body {
 		cell := strings.TrimSpace(line.Cell(c))
@@ -149,23 +145,16 @@ func (f *File) chooseNotation(c int, first, second notation, advice string) (not
 			return second, nil
 		case fitsFirst && firstText != secondText && ambiguity == nil:
 			ambiguity = f.errorAt(sqlerr.New(sqlerr.InvalidText, "%s can be read in two ways", formatCell(cell)).
-				Advise("%s", advice), line.Number, c)
+				Advise("%s", cmp.Or(f.notationAdvice(cell, c, col), cellHints[col.Type])), line.Number, c)
 		}
 	}
 	return first, ambiguity
 }
 
-// notationAdvice names the option with which a cell might be a value of the given kind, or returns "".
-func notationAdvice(cell string, kind types.Kind) string {
+// isGroupedNumber reports whether a cell is a number with a mark that SQL does not read.
+func isGroupedNumber(cell string) bool {
 	_, fitsPoint := decimalPoint(cell)
 	_, fitsComma := decimalComma(cell)
 	hasMark := groupMark().MatchString(cell) || strings.Count(cell, ".") > 1
-	isGroupedNumber := LooksNumeric(cell) && hasMark && (fitsPoint || fitsComma)
-	switch {
-	case kind.IsNumber() && isGroupedNumber:
-		return decimalAdvice
-	case hasDate(kind) && numericDate().MatchString(withCentury(cell)):
-		return datesAdvice
-	}
-	return ""
+	return LooksNumeric(cell) && hasMark && (fitsPoint || fitsComma)
 }
