@@ -21,6 +21,8 @@ type Restart struct {
 	NumReplayed int
 	// TornLSN is the invalid last record that recovery drops, or 0.
 	TornLSN uint64
+	// WasTornSynced is true if that record had been synced. It is then corrupt, and only looks torn.
+	WasTornSynced bool
 	// NumLost counts the unsynced records of which nothing has reached the disk.
 	NumLost int
 
@@ -32,6 +34,12 @@ type Restart struct {
 	// InDoubt has the transactions that are prepared in an unreplicated range without an outcome, by
 	// ID.
 	InDoubt []RestoredTxn
+	// ImpliedAborts has the transactions that the log leaves prepared, but that recovery aborts,
+	// because a later record conflicts with their locks.
+	ImpliedAborts []uint64
+	// Undecided has the transactions for which the node, as coordinator of basic two-phase commit,
+	// has a PREPARING record without a decision. Aborting has those with ABORT, but without END.
+	Undecided, Aborting []uint64
 	// Decided has the transactions for which the node, as coordinator, has a COMMIT record without
 	// END.
 	Decided []uint64

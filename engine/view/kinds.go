@@ -194,6 +194,7 @@ const (
 	EventHeal      = "heal"
 	EventDrop      = "drop"
 	EventDelay     = "delay"
+	EventCorrupt   = "corrupt"
 	EventDisk      = "disk"
 	EventElected   = "elected"
 	EventStepDown  = "steps down"

@@ -67,6 +67,9 @@ func Read(trace []engine.TraceView, g *view.Raft) *Election {
 	s.keepRepairs(all[begin:], g)
 	s.keepFirstOmissions(all[begin:])
 	s.keepCommits(all)
+	for _, loss := range All[*CorruptLoss](all) {
+		s.isKept[loss] = g.Violations != nil
+	}
 	election.Events = slices.DeleteFunc(all, func(e Event) bool {
 		if vote, is := e.(*Vote); is {
 			e = vote.Campaign

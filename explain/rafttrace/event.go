@@ -27,6 +27,13 @@ type Fault struct {
 	NumAppends int
 }
 
+// CorruptLoss is a restart of Node that has dropped a record of the group, which CORRUPT had damaged.
+type CorruptLoss struct {
+	Header
+	// Record is the event that has appended the record.
+	Record *engine.TraceView
+}
+
 // StepDown is the end of Node's leadership of Term.
 type StepDown struct {
 	Header

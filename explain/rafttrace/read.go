@@ -31,6 +31,8 @@ type replica struct {
 	win      *Win
 	// transferredBy is the sender of a TimeoutNow that the replica has not acted on.
 	transferredBy string
+	// corrupt has the events that have appended the records of the group which are corrupt now.
+	corrupt []*engine.TraceView
 }
 
 // readAll returns the events of all elections in a trace.
@@ -41,6 +43,10 @@ func readAll(trace []engine.TraceView, g *view.Raft) []Event {
 		switch {
 		case v.EventKind() == engine.TraceAppend && v.Range == g.Range:
 			r.readRecord(v)
+		case v.EventKind() == engine.TraceAppend && v.RecordType() == view.RecordStart:
+			r.readRestart(v)
+		case v.Event == view.EventCorrupt:
+			r.readCorruption(v, trace[:i])
 		case v.Payload.Group != g.Range:
 			r.readFault(v)
 		case v.Message != 0:
@@ -87,6 +93,34 @@ func (r *reader) readFault(v *engine.TraceView) {
 	}
 	r.network = r.network.after(v)
 	r.add(&Fault{Header: headerOf(v), NumAppends: r.numAppends})
+}
+
+// readCorruption reads a CORRUPT. A second one of the same record repairs it.
+func (r *reader) readCorruption(v *engine.TraceView, earlier []engine.TraceView) {
+	self := r.replica(v.Node)
+	for i := range slices.Backward(earlier) {
+		record := &earlier[i]
+		if record.EventKind() != engine.TraceAppend || record.Node != v.Node || record.LSN != v.AffectedLSN() {
+			continue
+		}
+		if j := slices.Index(self.corrupt, record); j >= 0 {
+			self.corrupt = slices.Delete(self.corrupt, j, j+1)
+		} else if record.Range == r.group.Range {
+			self.corrupt = append(self.corrupt, record)
+		}
+		return
+	}
+}
+
+// readRestart reads a START record. Recovery has dropped the records from its LSN on.
+func (r *reader) readRestart(start *engine.TraceView) {
+	self := r.replica(start.Node)
+	for _, record := range self.corrupt {
+		if record.LSN >= start.LSN {
+			r.add(&CorruptLoss{Header: headerOf(start), Record: record})
+		}
+	}
+	self.corrupt = nil
 }
 
 // loseAnswers records the crash of the candidate. The trace has no event for an answer that finds it down.

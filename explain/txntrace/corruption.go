@@ -11,9 +11,6 @@ import (
 // that, so such a loss explains an ending better than any message does. Raft restores a lost entry from
 // the other replicas, so a corrupt entry is a fault only once a leader has won without it.
 
-// eventCorrupt is the trace event of CORRUPT. Its Count is the LSN.
-const eventCorrupt = "corrupt"
-
 func (t *Txn) readCorruption(v *engine.TraceView) {
 	for _, r := range t.Records {
 		isTarget := r.Node == v.Node && r.LSN == v.AffectedLSN()

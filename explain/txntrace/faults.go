@@ -98,7 +98,7 @@ func (t *Txn) readFault(v *engine.TraceView) {
 		if v.Payload.Link.Delay != 0 {
 			t.linkFaults[linkFault{FaultDelay, from, to}] = t.addFault(FaultDelay, v)
 		}
-	case eventCorrupt:
+	case view.EventCorrupt:
 		t.readCorruption(v)
 	case view.EventHeal:
 		t.partition.repair(v)

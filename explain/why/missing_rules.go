@@ -81,7 +81,7 @@ var missingRules = map[safety.Rule]missingRule{
 		refutes: []*rule{rulePrimary, ruleNoDirtyRead, ruleAtomicity},
 	},
 	safety.ElectionRestriction: {
-		cause: "accepted a candidate whose log was older than its own",
+		cause: "accepted a candidate whose log was older than {its|their} own",
 		step:  "voted for {whom}, whose log of $range was older", isTimed: true,
 		refutes: rulesOfRaftLog,
 	},
@@ -90,7 +90,7 @@ var missingRules = map[safety.Rule]missingRule{
 		refutes: rulesOfRaftLog,
 	},
 	safety.ForcedVote: {
-		cause:   "did not wait for its vote to be durable",
+		cause:   "did not wait for {its vote|their votes} to be durable",
 		refutes: rulesOfRaftLog,
 	},
 	safety.ForcedEntry: {

@@ -93,11 +93,18 @@ func relate(e, later rafttrace.Event) (isSimilar, canSkip bool) {
 		return isVote && areSimilarVotes(e, vote), isVote || (isOmission && omission.Rule != safety.OneVote)
 	case *rafttrace.Fault:
 		fault, isFault := later.(*rafttrace.Fault)
-		return isFault && areSimilarFaults(e, fault), false
+		_, isLoss := later.(*rafttrace.CorruptLoss)
+		return isFault && areSimilarFaults(e, fault), isLoss
 	case *rafttrace.Repair:
 		repair, isRepair := later.(*rafttrace.Repair)
 		return isRepair && areSimilarRepairs(e, repair), false
 	case *rafttrace.Omission:
+		// The votes share a sentence, so the omissions that precede each of them do too.
+		if e.Rule == safety.ElectionRestriction || e.Rule == safety.ForcedVote {
+			_, isVote := later.(*rafttrace.Vote)
+			omission, isOmission := later.(*rafttrace.Omission)
+			return isOmission && omission.Rule == e.Rule, isVote
+		}
 		return isUnforcedEntry(e) && isUnforcedEntry(later), isUnforcedEntry(e) && !startsExchange(later)
 	}
 	return false, false
@@ -154,8 +161,19 @@ func describeEvent(e rafttrace.Event, nodes []string) string {
 		return fmt.Sprintf("%s committed #%d of term %d", e.Node, e.Entry.Index, e.Entry.Term)
 	case *rafttrace.Repair:
 		return describeLogRepair(e, nodes)
+	case *rafttrace.CorruptLoss:
+		return describeCorruptLoss(e)
 	}
-	return phrase.And(nodes) + " " + missingRules[e.(*rafttrace.Omission).Rule].cause
+	cause := missingRules[e.(*rafttrace.Omission).Rule].cause
+	return phrase.And(nodes) + " " + choice().ReplaceAllString(cause, phrase.Form(len(nodes), "$1", "$2"))
+}
+
+func describeCorruptLoss(e *rafttrace.CorruptLoss) string {
+	lost := "its " + e.Record.RecordType() + " record"
+	if index := e.Record.EntryIndex(); index != 0 {
+		lost = fmt.Sprintf("entry #%d", index)
+	}
+	return fmt.Sprintf("%s lost %s, because LSN %d was corrupt, and recovery took it for a torn write", e.Node, lost, e.Record.LSN)
 }
 
 func describeGroupFault(v *engine.TraceView, nodes []string) string {

@@ -30,19 +30,30 @@ const (
 		"PreVote prevents that, and SET raft thesis turns it on."
 	ruleStaleLeader = "A leader commits only with a majority, and a majority has moved on to a later term. SET raft thesis " +
 		"turns on CheckQuorum, with which a leader that lacks a majority steps down."
+	ruleNoCheckQuorum = "Without CheckQuorum, a leader that lacks a majority keeps its role until it learns of a later " +
+		"term. SET raft thesis turns CheckQuorum on."
+	ruleRaftStorage  = "Raft assumes that a replica never loses a synced entry or vote (stable storage)."
 	ruleLaterTerm    = "A candidate that learns of a later term becomes a follower, and its votes no longer count."
 	ruleLostMessages = "A candidate needs the answers of a majority. If messages are lost, it times out and campaigns again."
 )
 
 // ruleOfRange returns the closing rule, or "" if nothing has happened that needs one. missing is the rule of SET without.
 func ruleOfRange(missing safety.Rule, g *view.Raft, f rafttrace.Forecast, election *rafttrace.Election) string {
+	hasOmission := rafttrace.All[*rafttrace.Omission](election.Events) != nil
+	if rafttrace.All[*rafttrace.CorruptLoss](election.Events) != nil && !hasOmission {
+		return ruleRaftStorage
+	}
 	if hasMattered(missing, g, f, election) {
-		return fmt.Sprintf("The rule %s is left out. %s", missing, missing.Describe().Purpose)
+		return ruleOfOmission(missing)
 	}
 	if g.Leader == "" {
 		return ruleWithoutLeader(g, f, election)
 	}
 	return ruleUnderLeader(missing, g, f, election)
+}
+
+func ruleOfOmission(missing safety.Rule) string {
+	return fmt.Sprintf("The rule %s is left out. %s", missing, missing.Describe().Purpose)
 }
 
 func ruleUnderLeader(missing safety.Rule, g *view.Raft, f rafttrace.Forecast, election *rafttrace.Election) string {
@@ -55,6 +66,9 @@ func ruleUnderLeader(missing safety.Rule, g *view.Raft, f rafttrace.Forecast, el
 	}
 	if g.IsPaper && staleLeaders(g) != nil && !missing.GuardsRaftLog() {
 		return cmp.Or(ruleOfDefeats(election.Events), ruleStaleLeader)
+	}
+	if g.IsPaper && describeLostQuorum(g, f) != nil {
+		return ruleNoCheckQuorum
 	}
 	campaigns := rafttrace.All[*rafttrace.Campaign](election.Events)
 	if rule := ruleOfDefeats(election.Events); rule != "" || !election.IsAppointed {

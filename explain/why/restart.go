@@ -10,6 +10,7 @@ import (
 	"conclave/engine/tooling"
 	"conclave/engine/view"
 	"conclave/explain/txnname"
+	"conclave/explain/txntrace"
 	"conclave/util/text/kvtext"
 	"conclave/util/text/phrase"
 )
@@ -49,7 +50,8 @@ func RestartOf(c *engine.Cluster, node string, names txnname.Namer) *Restart {
 
 // Txns returns the transactions that the crash has left unfinished on the node, by ID.
 func (r *Restart) Txns() []uint64 {
-	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.inDoubt(), r.Decided, r.Unfinished))))
+	txns := slices.Concat(r.inDoubt(), r.Undecided, r.Aborting, r.Decided, r.Unfinished)
+	return slices.Compact(slices.Sorted(slices.Values(txns)))
 }
 
 func (r *Restart) inDoubt() (txns []uint64) {
@@ -64,14 +66,16 @@ func (r *Restart) Account() *Account {
 	if r.IsCorrupt {
 		return r.accountOfCorruption()
 	}
-	a := &Account{Rule: r.rule()}
+	lostVote := r.describeLostVote()
+	a := &Account{Rule: r.rule(lostVote != "")}
 	a.Summary = fmt.Sprintf("%s crashed, and has restarted from its disk.", r.Node)
 	if r.IsForecast {
 		a.Summary = fmt.Sprintf("%s is down. RECOVER %[1]s restarts it from its disk.", r.Node)
 	}
 	steps := []string{
-		r.describeLoss(), r.describeCheckpoint(), r.describeRedo(), r.describeReplicas(), r.describeInDoubt(),
-		r.describeDecisions(),
+		r.describeLoss(), lostVote, r.describeCheckpoint(), r.describeRedo(), r.describeImpliedAborts(), r.describeReplicas(),
+		r.describeInDoubt(), r.describeUndecided(), r.describeDecisions(view.RecordCommit, r.Decided),
+		r.describeDecisions(view.RecordAbort, r.Aborting),
 	}
 	for _, text := range append(steps, r.describeUnlogged()...) {
 		if text != "" {
@@ -89,10 +93,13 @@ func (r *Restart) accountOfCorruption() *Account {
 	return a
 }
 
-func (r *Restart) rule() string {
+func (r *Restart) rule(hasLostVote bool) string {
 	isReplicated := r.NumReplicas > 0 && r.NumRedone == 0
-	isRuleMissing := r.cluster.Tooling().Without() != safety.Nothing
+	missing := r.cluster.Tooling().Without()
+	isRuleMissing := missing != safety.Nothing
 	switch {
+	case hasLostVote && missing == safety.ForcedVote:
+		return ruleOfOmission(missing)
 	case isReplicated && isRuleMissing:
 		return ruleRaftRestartOnly
 	case isReplicated:
@@ -119,10 +126,39 @@ func (r *Restart) describeLoss() string {
 	case r.TornLSN == 0:
 		text += ", but no log record"
 	}
-	if r.TornLSN != 0 {
+	switch {
+	case r.WasTornSynced:
+		text += fmt.Sprintf(". The synced record at LSN %d is corrupt, but recovery %s it for a torn write, and %s it",
+			r.TornLSN, r.verb("took", "take"), r.verb("dropped", "drop"))
+	case r.TornLSN != 0:
 		text += fmt.Sprintf(". The record at LSN %d is torn, so recovery %s it", r.TornLSN, r.verb("dropped", "drop"))
 	}
 	return text + "."
+}
+
+// describeLostVote tells of the latest Raft vote among the records that have not survived, or returns "".
+func (r *Restart) describeLostVote() string {
+	if r.NumLost == 0 && r.TornLSN == 0 {
+		return ""
+	}
+	lastSurvivor := r.CheckpointLSN + uint64(r.NumReplayed)
+	isBeforeCrash := false
+	for _, v := range slices.Backward(r.cluster.Trace(0)) {
+		switch {
+		case v.Node != r.Node:
+		case v.EventKind() == engine.TraceCrash:
+			isBeforeCrash = true
+		case v.EventKind() != engine.TraceAppend || !isBeforeCrash:
+		case v.LSN <= lastSurvivor:
+			return ""
+		case v.RecordType() == view.RecordTerm && v.Payload.Node != "":
+			return fmt.Sprintf("With that, %s lost its vote for %s in term %d of %s.", r.Node, v.Payload.Node, v.Term(), v.Range)
+		// An earlier record has survived, or an earlier crash has lost it.
+		case v.LSN == lastSurvivor+1:
+			return ""
+		}
+	}
+	return ""
 }
 
 func (r *Restart) describeCheckpoint() string {
@@ -144,6 +180,16 @@ func (r *Restart) describeRedo() string {
 		text += fmt.Sprintf(", and %s the writes of %s", r.verb("redid", "redo"), r.list(r.Redone, r.NumRedone))
 	}
 	return text + "."
+}
+
+// describeImpliedAborts tells of the PREPARED records that have no outcome, and yet leave no doubt, or returns "".
+func (r *Restart) describeImpliedAborts() string {
+	n := len(r.ImpliedAborts)
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s had prepared there without logging an outcome, but a later record conflicts with %s locks, "+
+		"which implies an abort.", r.list(r.ImpliedAborts, n), phrase.Form(n, "its", "their"))
 }
 
 // describeReplicas tells of the node's Raft replicas, and of the transactions on their disk. It returns "" if there
@@ -187,14 +233,25 @@ func (r *Restart) examplesInRaftLog() (txns []uint64) {
 	return txns[max(len(txns)-maxNamed, 0):]
 }
 
-// describeDecisions tells of the commits that the node has yet to finish as coordinator, or returns "".
-func (r *Restart) describeDecisions() string {
-	n := len(r.Decided)
+// describeUndecided tells of the commits that the node has logged as coordinator, but has not decided, or returns "".
+func (r *Restart) describeUndecided() string {
+	n := len(r.Undecided)
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf("As coordinator, it %s COMMIT without END for %s, and %s %s.", r.verb("found", "find"),
-		r.list(r.Decided, n), r.verb("resent", "resend"), phrase.Form(n, "that decision", "those decisions"))
+	return fmt.Sprintf("As coordinator, it %s PREPARING without a decision for %s, and %s ABORT.", r.verb("found", "find"),
+		r.list(r.Undecided, n), r.verb("logged", "log"))
+}
+
+// describeDecisions tells of the transactions that the node has yet to finish as coordinator, or returns "". record is
+// the type of their decision.
+func (r *Restart) describeDecisions(record string, txns []uint64) string {
+	n := len(txns)
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf("As coordinator, it %s %s without END for %s, and %s %s.", r.verb("found", "find"), record,
+		r.list(txns, n), r.verb("resent", "resend"), phrase.Form(n, "that decision", "those decisions"))
 }
 
 // describeInDoubt tells of the transactions that restart in doubt, and of their fate since, or returns "".
@@ -241,7 +298,8 @@ func (r *Restart) describeInDoubt() string {
 }
 
 // describeUnlogged tells of the transactions of which the node finds no record. Those need not have aborted: a
-// client may not have noticed its lost locks, and other nodes may have decided without this one.
+// client may not have noticed its lost locks, and other nodes may have decided without this one. STATUS reads
+// all logs, so it can know of an abort before any node does.
 func (r *Restart) describeUnlogged() (sentences []string) {
 	var aborted, loggedSince, forgotten []uint64
 	isOnNode := func(record view.NodeRecord) bool { return record.Node == r.Node }
@@ -254,7 +312,7 @@ func (r *Restart) describeUnlogged() (sentences []string) {
 		switch {
 		case !r.IsForecast && slices.ContainsFunc(status.Records, isOnNode):
 			loggedSince = append(loggedSince, txn)
-		case status.Outcome == view.OutcomeAborted:
+		case status.Outcome == view.OutcomeAborted && r.isKnownToNodes(txn):
 			aborted = append(aborted, txn)
 		default:
 			forgotten = append(forgotten, txn)
@@ -271,6 +329,12 @@ func (r *Restart) describeUnlogged() (sentences []string) {
 			r.list(forgotten, n), r.Node, phrase.Form(n, "it", "them")))
 	}
 	return sentences
+}
+
+// isKnownToNodes reports whether the account of a transaction gives its outcome too.
+func (r *Restart) isKnownToNodes(txn uint64) bool {
+	t := txntrace.Of(r.cluster, txn)
+	return !t.HasBegun || t.Ending.State == txntrace.Aborted
 }
 
 // list names count transactions, of which txns has the first, or counts them if they are many.

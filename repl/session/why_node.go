@@ -73,14 +73,18 @@ func latestRestart(s *Sessions, node string) *why.Restart {
 // maxExamined is how many of the transactions that a crash has left unfinished are looked up in the trace.
 const maxExamined = 8
 
-// explainRestart gives the account of a restart, and then that of a commit that the crash has interrupted. latest is
-// the transaction that inspect.TxnAt has chosen for the node, or 0.
+// explainRestart gives the account of a restart, and then that of a commit that it affects. latest is the
+// transaction that inspect.TxnAt has chosen for the node, or 0.
 func explainRestart(s *Sessions, call *callState, restart *why.Restart, latest uint64) *Error {
 	r := &call.Result
 	account := restart.Account()
 	txns := restart.Txns()
 	candidates := append([]uint64{latest}, txns[:min(len(txns), maxExamined)]...)
-	i := slices.IndexFunc(candidates, func(txn uint64) bool { return hasInterruptedCommit(s.cluster, restart.Node, txn) })
+	var transition string
+	i := slices.IndexFunc(candidates, func(txn uint64) bool {
+		transition = describeEffectOnCommit(s, restart, txn)
+		return transition != ""
+	})
 	// The account of a transaction would tell of a recovery that cannot happen.
 	if i < 0 || restart.IsCorrupt {
 		r.Text = account.Text()
@@ -88,8 +92,7 @@ func explainRestart(s *Sessions, call *callState, restart *why.Restart, latest u
 		if err := explainTxn(s, r, candidates[i]); err != nil {
 			return err
 		}
-		name := txnname.Namer(s.txnName).Short(candidates[i])
-		result.Surround(r, account.Text()+"\nThe crash interrupted the commit of "+name+".\n", "")
+		result.Surround(r, account.Text()+"\n"+transition+"\n", "")
 		txns = slices.DeleteFunc(txns, func(txn uint64) bool { return txn == candidates[i] })
 	}
 	r.Account = resultAccount(account)
@@ -99,20 +102,41 @@ func explainRestart(s *Sessions, call *callState, restart *why.Restart, latest u
 	return nil
 }
 
-// hasInterruptedCommit reports whether the latest crash of a node has interrupted a transaction that had begun to commit.
-func hasInterruptedCommit(cluster *engine.Cluster, node string, txn uint64) bool {
+// describeEffectOnCommit returns a sentence on how a crash or its restart affects a transaction that had begun to commit.
+// It returns "" for any other transaction.
+func describeEffectOnCommit(s *Sessions, restart *why.Restart, txn uint64) string {
 	if txn == 0 {
-		return false
+		return ""
 	}
-	t := txntrace.Of(cluster, txn)
-	for _, f := range slices.Backward(t.Faults) {
-		if f.Kind == txntrace.FaultCrash && f.Event.Node == node {
-			request := t.Coordinator.FirstRequest
-			hasRequested := request != nil && request.Seq < f.Event.Seq
-			return !f.PrecedesTxn && f.HasEffect && (hasRequested || f.Situation.Stage == txntrace.BeforeRequest)
+	t := txntrace.Of(s.cluster, txn)
+	var crash *txntrace.Fault
+	for _, f := range t.Faults {
+		if f.Kind == txntrace.FaultCrash && f.Event.Node == restart.Node {
+			crash = f
 		}
 	}
-	return false
+	if crash == nil || crash.PrecedesTxn || !crash.HasEffect {
+		return ""
+	}
+	request := t.Coordinator.FirstRequest
+	hasRequested := request != nil && request.Seq < crash.Event.Seq
+	if !hasRequested && crash.Situation.Stage != txntrace.BeforeRequest {
+		return ""
+	}
+	// A coordinator that has reported an unknown outcome has no further answer to mark its end.
+	answer := t.Coordinator.LastAnswer
+	hadGivenUp := answer != nil && answer.ReplyType() == view.ReplyUnknown && answer.Seq < crash.Event.Seq
+	hadSettled := hadGivenUp && restart.Node == t.Coordinator.Node && t.SettledAt() < crash.Event.Seq
+	hadFinished := hadSettled && !slices.Contains(restart.Unfinished, txn)
+	isAffectedByRestart := crash.IsRestartInDoubt() || crash.Corrupt != nil
+	name := txnname.Namer(s.txnName).Short(txn)
+	switch {
+	case isAffectedByRestart && (hadFinished || crash.Situation.Stage == txntrace.NoStage):
+		return "The restart affected " + name + "."
+	case hadFinished:
+		return ""
+	}
+	return "The crash interrupted the commit of " + name + "."
 }
 
 // resultAccount converts the account of a range or of a restart.

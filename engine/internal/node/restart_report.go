@@ -58,6 +58,8 @@ type replayReport struct {
 	hasInitialValues bool
 	// checkpointed has the transactions that are in doubt in the checkpoint.
 	checkpointed map[base.TxnID]bool
+	// prepared has the transactions that have prepared, and have logged no outcome so far.
+	prepared map[base.TxnID]bool
 	// logged has the transactions that have a record after the checkpoint.
 	logged map[base.TxnID]bool
 	// redone has the transactions whose writes those records install.
@@ -97,6 +99,7 @@ func (n *Node) describeRestart(found *wal.Recovered, state *durableState) *tooli
 	lastOnDisk := found.CheckpointLSN + base.LSN(state.numReplayed)
 	if found.Torn != nil {
 		r.TornLSN = uint64(found.Torn.LSN)
+		r.WasTornSynced = found.Torn.LSN <= crash.syncedLSN
 		lastOnDisk = found.Torn.LSN
 	}
 	if lastKept := max(lastOnDisk, crash.syncedLSN); crash.lastLSN > lastKept {
@@ -108,6 +111,14 @@ func (n *Node) describeRestart(found *wal.Recovered, state *durableState) *tooli
 	for _, decision := range state.decisions {
 		r.Decided = append(r.Decided, uint64(decision.Txn))
 	}
+	for _, rec := range state.basic {
+		if rec.Type() == wal.TypePreparing {
+			r.Undecided = append(r.Undecided, uint64(rec.TxnID()))
+		} else {
+			r.Aborting = append(r.Aborting, uint64(rec.TxnID()))
+		}
+	}
+	r.ImpliedAborts = state.impliedAborts()
 	r.NumReplicas, r.InRaftLog = state.describeReplicas()
 	for _, id := range r.Unfinished {
 		_, isInRaftLog := slices.BinarySearch(r.InRaftLog, id)
@@ -144,6 +155,7 @@ func (s *durableState) noteCheckpoint(lsn base.LSN) {
 	for _, replica := range s.replicas {
 		hasKeys = hasKeys || (replica.State() != nil && replica.State().NumKeys() > 0)
 	}
+	s.report.prepared = maps.Clone(s.report.checkpointed)
 	s.report.hasInitialValues = hasKeys && lsn == 0
 }
 
@@ -154,9 +166,27 @@ func (s *durableState) noteRecord(rec wal.Record) {
 		return
 	}
 	s.report.logged[rec.TxnID()] = true
+	switch rec.(type) {
+	case *wal.Prepared:
+		s.report.prepared[rec.TxnID()] = true
+	case *wal.Committed, *wal.AnchorCommit, *wal.Aborted:
+		delete(s.report.prepared, rec.TxnID())
+	}
 	if p := s.participant(rec.RangeID()); p != nil && p.WouldInstallWrites(rec) {
 		s.report.redone = append(s.report.redone, rec.TxnID())
 	}
+}
+
+// impliedAborts returns the transactions that have logged no outcome, and yet are not in doubt.
+func (s *durableState) impliedAborts() []uint64 {
+	var ids []base.TxnID
+	for id := range s.report.prepared {
+		isInDoubt := func(p *participant.Participant) bool { return p.IsInDoubt(id) }
+		if !slices.ContainsFunc(s.participants, isInDoubt) {
+			ids = append(ids, id)
+		}
+	}
+	return distinctIDs(ids)
 }
 
 // describeReplicas counts the replicas that are members of a group, and returns the transactions

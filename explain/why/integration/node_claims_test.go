@@ -114,8 +114,23 @@ var claims = []claim{
 		return all(g[0], func(txn uint64) bool { return !e.isInDoubt(txn) && !e.hasLoggedCommit(txn) && e.mayHaveAborted(txn) })
 	}},
 	{
-		form(`As coordinator, it (?:found|will find) COMMIT without END for TXNS, and (?:resent|will resend) th.* decisions?`),
-		func(e *evidence, g []string) bool { return g[0] == listOf(e.unendedDecisions()) },
+		form(`As coordinator, it (?:found|will find) (COMMIT|ABORT) without END for TXNS, and (?:resent|will resend) th.* decisions?`),
+		func(e *evidence, g []string) bool { return g[1] == listOf(e.endingWith(g[0])) },
+	},
+	{
+		form(`As coordinator, it (?:found|will find) PREPARING without a decision for TXNS, and (?:logged|will log) ABORT`),
+		func(e *evidence, g []string) bool {
+			return g[0] == listOf(e.endingWith(view.RecordPreparing)) && all(g[0], e.mayHaveAborted)
+		},
+	},
+	{
+		form(`TXNS had prepared there without logging an outcome, but a later record conflicts with .* locks, which implies an abort`),
+		func(e *evidence, g []string) bool {
+			return all(g[0], func(txn uint64) bool {
+				isUndecided := slices.ContainsFunc(e.undecided(), func(r engine.RecordView) bool { return r.Txn == txn })
+				return isUndecided && !e.isInDoubt(txn) && e.mayHaveAborted(txn)
+			})
+		},
 	},
 	{form(`TXNS had no record there, and aborted`), func(e *evidence, g []string) bool {
 		return all(g[0], func(txn uint64) bool { return !e.hadRecord(txn) && e.mayHaveAborted(txn) })
@@ -162,7 +177,9 @@ func (e *evidence) check(a *result.Account) {
 		"is torn":             e.tornLSN != 0,
 		"Raft replica":        len(e.replicas()) > 0,
 		"an entry of":         txnsOf(e.disk, isCommittedEntry) != nil,
-		"COMMIT without END":  e.unendedDecisions() != nil,
+		"COMMIT without END":  e.endingWith(view.RecordCommit) != nil,
+		"ABORT without END":   e.endingWith(view.RecordAbort) != nil,
+		"PREPARING without":   e.endingWith(view.RecordPreparing) != nil,
 		"from the checkpoint": slices.ContainsFunc(e.undecided(), isCheckpointed),
 	} {
 		if isDue && !strings.Contains(text, words) {
@@ -338,12 +355,15 @@ func keysIn(list string) []string {
 	return slices.Compact(slices.Sorted(slices.Values(keys)))
 }
 
-// unendedDecisions returns the transactions with a coordinator's COMMIT record, and no END.
-func (e *evidence) unendedDecisions() []uint64 {
-	ended := txnsOf(e.survivors(), func(r engine.RecordView) bool { return r.Type == view.RecordEnd })
-	return txnsOf(e.survivors(), func(r engine.RecordView) bool {
-		return r.Type == view.RecordCommit && r.Range == "" && !slices.Contains(ended, r.Txn)
-	})
+// endingWith returns the transactions for which the node's last record as coordinator has some type.
+func (e *evidence) endingWith(recordType string) []uint64 {
+	last := map[uint64]string{}
+	for _, r := range e.survivors() {
+		if r.Range == "" {
+			last[r.Txn] = r.Type
+		}
+	}
+	return txnsOf(e.survivors(), func(r engine.RecordView) bool { return last[r.Txn] == recordType })
 }
 
 func (e *evidence) isInDoubt(txn uint64) bool {
