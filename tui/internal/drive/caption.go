@@ -29,6 +29,24 @@ func (c *caption) add(say lang.Say) {
 
 func (c *caption) clear() { *c = caption{hasDiverged: c.hasDiverged} }
 
+// revertTo replaces a caption whose SAY is no longer part of the run. A stale caption stays, because
+// the script's next question may need it.
+func (c *caption) revertTo(earlier caption) {
+	if !c.isStale {
+		*c = earlier
+	}
+}
+
+// captionAt returns the caption that was shown when the journal last had journalLen entries.
+func (d *Driver) captionAt(journalLen int) caption {
+	for _, entry := range slices.Backward(d.undo) {
+		if entry.journalLen == journalLen {
+			return entry.caption
+		}
+	}
+	return caption{}
+}
+
 // markAllStale notes that the run is no longer the one that the script's captions, if it has any,
 // describe.
 func (c *caption) markAllStale(s *Script) {

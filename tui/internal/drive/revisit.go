@@ -32,8 +32,8 @@ type revisitState struct {
 	present *Place
 	// omitted is the revisited commit's intervention, which this run of it leaves out, or "".
 	omitted string
-	// numChanges counts the typed changes other than faults. A warning says how many are lost with
-	// the present.
+	// numChanges counts the typed changes other than faults, and each typed SAY, ASK and PAUSE. A
+	// warning says how many are lost with the present.
 	numChanges int
 	// followsSpread means that SPREAD has begun the revisit. hasLaterStatements means that the commit
 	// was not the last statement before that SPREAD.
@@ -109,6 +109,14 @@ func (r *revisitState) noteChange(st lang.Statement, active *activeStmt) {
 	active.intervention = cmp.Or(active.intervention, statementText(st))
 	if active.firstActionID == r.commit.firstActionID {
 		r.commit.intervention = active.intervention
+	}
+}
+
+// noteIfNarration counts a typed SAY, ASK or PAUSE, which SAVE would write. One that is typed during
+// a revisit is no part of the present.
+func (r *revisitState) noteIfNarration(st lang.Statement) {
+	if r.present == nil && (isA[lang.Say](st.Node) || isPause(st)) {
+		r.numChanges++
 	}
 }
 
