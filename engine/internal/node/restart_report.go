@@ -178,15 +178,14 @@ func (s *durableState) noteRecord(rec wal.Record) {
 }
 
 // impliedAborts returns the transactions that have logged no outcome, and yet are not in doubt.
-func (s *durableState) impliedAborts() []uint64 {
-	var ids []base.TxnID
-	for id := range s.report.prepared {
+func (s *durableState) impliedAborts() (ids []uint64) {
+	for _, id := range slices.Sorted(maps.Keys(s.report.prepared)) {
 		isInDoubt := func(p *participant.Participant) bool { return p.IsInDoubt(id) }
 		if !slices.ContainsFunc(s.participants, isInDoubt) {
-			ids = append(ids, id)
+			ids = append(ids, uint64(id))
 		}
 	}
-	return distinctIDs(ids)
+	return ids
 }
 
 // describeReplicas counts the replicas that are members of a group, and returns the transactions
