@@ -106,6 +106,32 @@ func (l AlwaysFails) Message() string {
 	return fmt.Sprintf("%v fails in %s, %s %v", l.Statement, orders, with, l.Error)
 }
 
+// UnexpiredKeepalive means that a statement may depend on the expiry of a keepalive, which the search does not try.
+type UnexpiredKeepalive struct{ gap }
+
+// Message implements Limit.
+func (UnexpiredKeepalive) Message() string {
+	return "a statement may depend on a killed client's locks, and what follows the expiry of its keepalive " +
+		"was not explored: let that client ROLLBACK instead"
+}
+
+// IgnoredTimeout means that the search has ignored a statement that can make a reply time out.
+type IgnoredTimeout struct {
+	notChecked
+	Statement Statement
+	// HasRequirements means that the verdict includes the script's expectations or invariants.
+	HasRequirements bool
+}
+
+// IsGap implements Limit.
+func (l IgnoredTimeout) IsGap() bool { return l.HasRequirements }
+
+// Message implements Limit.
+func (l IgnoredTimeout) Message() string {
+	return fmt.Sprintf("%v can make a reply time out, which was not explored: allow a lost message, with DROPS 1 "+
+		"or --drops 1", l.Statement)
+}
+
 // InTerminalState is a limit of the check of a terminal state.
 type InTerminalState struct{ Limit }
 

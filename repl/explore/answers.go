@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"conclave/engine/errcode"
 	"conclave/explain/verdict"
 	"conclave/repl/lang"
 )
@@ -102,25 +103,33 @@ func (sets answerSets) isListed(p *Program, thread, index int) bool {
 }
 
 // addAnswer records a result and where it was first found. Of the errors with one code, it keeps
-// the first.
+// the first that has a cause.
 func (s *search) addAnswer(a newAnswer, w witness) {
 	if _, isKnown := s.firstRuns[a.answer]; !isKnown {
 		s.firstRuns[a.answer] = s.newExample(goal{answer: a.answer}, w)
 		s.reach(goal{answer: a.answer}, w)
 		s.answers[a.thread][a.index] = append(s.answers[a.thread][a.index], a.text)
 	}
-	if _, isKnown := s.errors[a.answer]; !isKnown && a.err.Code != "" {
+	if a.err.Code != "" && s.errors[a.answer].Cause == "" {
 		s.errors[a.answer] = a.err
 	}
 }
 
-// missing returns the runner's results that are not in the sets yet.
-func (sets answerSets) missing(run *runner) (list []newAnswer) {
+// missing returns the runner's results that are not in the sets yet, or whose error lacks its cause there.
+func (r *resultSets) missing(run *runner) (list []newAnswer) {
 	for i := range run.threads {
 		for k, text := range run.threads[i].results {
-			if text != "" && !slices.Contains(sets[i][k], text) {
-				list = append(list, newAnswer{answer{i, k, text}, run.threads[i].errorOf(k)})
+			a := answer{i, k, text}
+			isNew := text != "" && !slices.Contains(r.answers[i][k], text)
+			lacksCause := text == errcode.Unavailable && !run.hasEarlyTimeout && r.errors[a].Cause == ""
+			if !isNew && !lacksCause {
+				continue
 			}
+			err := run.threads[i].errorOf(k)
+			if text == errcode.Unavailable && run.hasEarlyTimeout {
+				err.Cause = ""
+			}
+			list = append(list, newAnswer{a, err})
 		}
 	}
 	return list

@@ -1,7 +1,10 @@
 package explore
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
+	"time"
 
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
@@ -12,28 +15,73 @@ import (
 // This file handles work that no session's statement starts directly. "AFTER 5ms stmt" runs stmt
 // when a timer fires. The model checker ignores time, so stmt may run at any moment after the AFTER
 // itself. It is modelled as a thread (a session's list of statements) of its own, which is disabled
-// until the AFTER has been reached. The deadline of a saga is such a thread too.
+// until the AFTER has been reached, and again after an AFTER CLEAR of the same session. That of another session
+// may come before the AFTER, so it disables nothing. The deadline of a saga is such a thread too.
 // Sagas and services take their steps in response to events.
 
 // gate is the position of the AFTER that enables a thread.
 type gate struct {
 	session  string
 	position int // the number of that session's statements that precede the AFTER
+	// target is the session in which the script runs the statement. It is "" for the deadline of a saga.
+	target string
+	// timeLeft is the delay of the AFTER, less the time that the statements read so far let pass.
+	timeLeft time.Duration
+	// isCancelled means that an AFTER CLEAR cancels the statement in every order.
+	isCancelled bool
 }
 
-// appendAfter appends the statement of an AFTER under a new session name. A statement that needs
-// its original session is ignored.
-func (p *Program) appendAfter(
-	kept []lang.Statement, st lang.Statement, then lang.Stmt,
-) []lang.Statement {
-	row := lang.RowOf(then)
-	isFault := row.Does.Has(trait.Faults) && !row.Does.Has(trait.OrdersEvents)
-	if !row.Does.Has(trait.Transactional) && !isFault {
-		p.ignored = append(p.ignored, st)
+// appendAfter appends the statement of an AFTER under a new session name. It returns an error for a statement that
+// needs its original session, or that only the setup may have.
+func (p *Program) appendAfter(kept []lang.Statement, st lang.Statement, after lang.After) ([]lang.Statement, error) {
+	then := lang.Statement{Pos: st.Pos, Session: st.Session, Node: lang.Unscheduled(after)}
+	does := lang.RowOf(then.Node).Does
+	switch {
+	case does.Has(trait.Inspects):
+		return kept, nil
+	case does.Has(trait.OrdersEvents) && !isAfterClear(then.Node):
+		return kept, p.ignore(kept, then)
+	case !canRunInOwnSession(then.Node):
+		return nil, p.errorAt(st, "AFTER cannot be explored with %s: write that statement without AFTER",
+			lang.CanonicalFor(then.Node, st.Names()))
+	}
+	g := gate{session: st.Session, target: cmp.Or(after.Session, st.Session), timeLeft: after.Delay.D}
+	then.Session = p.addGate("after", g)
+	return append(kept, then), nil
+}
+
+// canRunInOwnSession reports whether st does the same in a new session as in an idle one.
+func canRunInOwnSession(st lang.Stmt) bool {
+	switch st.(type) {
+	case lang.Split, lang.Move, lang.Lead, lang.CommitPrepared, lang.RollbackPrepared:
+		return true
+	}
+	return lang.RowOf(st).Does.Has(trait.Transactional | trait.Faults)
+}
+
+// appendAfterClear appends an AFTER CLEAR, unless its session has scheduled nothing. A statement that was scheduled
+// directly before it, and is not yet due, runs in no order.
+func (p *Program) appendAfterClear(kept []lang.Statement, clear lang.Statement) []lang.Statement {
+	hasScheduled, isDirectlyBefore := false, true
+	for _, st := range slices.Backward(kept) {
+		g, isGated := p.gates[st.Session]
+		isDirectlyBefore = isDirectlyBefore && isGated
+		if isGated && g.session == clear.Session {
+			hasScheduled = true
+			g.isCancelled = g.isCancelled || (isDirectlyBefore && g.timeLeft > 0)
+			g.timeLeft = 0
+			p.gates[st.Session] = g
+		}
+	}
+	if !hasScheduled {
 		return kept
 	}
-	name := p.addGate("after", gate{session: st.Session})
-	return append(kept, lang.Statement{Pos: st.Pos, Session: name, Node: then})
+	return append(kept, clear)
+}
+
+func isAfterClear(st lang.Stmt) bool {
+	_, is := st.(lang.AfterClear)
+	return is
 }
 
 // addDeadlines adds a thread for the deadline of each SAGA with a TIMEOUT.
@@ -81,14 +129,22 @@ func (p *Program) placeGate(name string) {
 	}
 }
 
-// isGated reports whether a thread is still waiting for its AFTER to be reached.
+// isGated reports whether a thread is still waiting for its AFTER to be reached, or has been cancelled.
 func (run *runner) isGated(i int) bool {
-	g := run.program.gates[run.program.threads[i].session]
-	if g.position == 0 {
+	g, hasGate := run.program.gates[run.program.threads[i].session]
+	if !hasGate {
 		return false
 	}
-	t := &run.threads[run.program.threadIndex(g.session)]
-	return t.next < g.position || t.next == g.position && t.busy
+	owner := run.program.threadIndex(g.session)
+	if owner < 0 {
+		return false
+	}
+	t := &run.threads[owner]
+	if g.isCancelled || t.next < g.position || (t.next == g.position && t.busy) {
+		return true
+	}
+	since := run.program.threads[owner].stmts[g.position:t.next]
+	return g.target != "" && slices.ContainsFunc(since, func(st step) bool { return isAfterClear(st.Node) })
 }
 
 // onBackgroundResult applies a result's consequences for other sessions. It reports whether the

@@ -208,6 +208,8 @@ func (r *Report) caption(run *runner, e example) string {
 	switch {
 	case e.isTerminal && e.text == waits:
 		return subject + " waits."
+	case e.isTerminal && run.isGated(e.thread):
+		return subject + " is not run, because it was cancelled or never scheduled."
 	case e.isTerminal:
 		return subject + " is not run, because an earlier statement waits."
 	case e.text == cancelled:
@@ -232,6 +234,9 @@ func (w *scriptWriter) addEnding(rec *recorder, run *runner, e example, last tra
 		subject = threads[run.firstBusy()].session
 		rec.expectLast(subject, isWaiting)
 		w.expectDoubts(rec, run)
+	// A statement that is not scheduled has no session in the script.
+	case e.isTerminal && run.isGated(e.thread):
+		return
 	case e.isTerminal:
 		rec.expectLast(subject, isWaiting)
 	// A cancelled statement has no result, so the expectation is that of the ROLLBACK or KILL.

@@ -137,6 +137,7 @@ func TestExamplesOfFixedScripts(t *testing.T) {
 		"service":        {"WHEN c PREFIX in DO INCR total\nann: PUT in 1\nbob: GET total", Options{}},
 		"deadline": {
 			"CLUSTER NODES 1\nann: SAGA s TIMEOUT 30s; DO INCR a UNDO INCR a -1; SAGA END; GET a", Options{}},
+		"AFTER CLEAR":   {"AFTER 1s PUT a 1; PUT b 1; AFTER CLEAR; GET a", Options{}},
 		"killed client": {"CLUSTER NODES 1\nann: SAGA s; DO INCR a\nbob: KILL ann; SAGA s", Options{}},
 		"killed txn":    {"a: BEGIN; PUT zoe 1; COMMIT\nb: KILL a", Options{}},
 		"violation":     {"PUT k 1\na: PUT k 2\nb: GET k => 1", Options{Expect: true}},

@@ -18,7 +18,7 @@ func (s *search) verdictLimits() []verdict.Limit {
 	if s.violation != "" {
 		return s.setLimits
 	}
-	limits := slices.Concat(s.setLimits, s.program.setupLimits())
+	limits := slices.Concat(s.setLimits, s.program.setupLimits(), s.timeoutLimits())
 	for i := range s.program.threads {
 		limits = append(limits, s.failureLimits(i)...)
 	}

@@ -120,6 +120,10 @@ func (r *Report) writeSearch(line func(string, ...any)) {
 		line("So that DROP loses no message here. To try the loss of each message, allow one: %s.",
 			spellOption("--drops 1", "DROPS 1"))
 	}
+	if r.limits.crashes == 0 && r.program.hidesCrashInStatement() {
+		line("So a KILL comes only after its session's earlier statements, such as COMMIT, have completed. "+
+			"To try a crash during them, allow one: %s.", spellOption("--crashes 1", "CRASHES 1"))
+	}
 	// In the user's own run, the expectations are only the results that SAVE has added.
 	hasOwnExpectations := !r.program.isTyped() || r.expect
 	if text := r.program.expectations.summary(r.expect); text != "" && hasOwnExpectations {

@@ -299,7 +299,7 @@ func (x *expander) recordSuccessor(by transition) {
 	}
 	succ.fingerprint = w.fingerprints.Of(run.cluster, run.clientState(), run.canStillCrash)
 	succ.omitted = int32(w.fingerprints.Omitted())
-	succ.answers = x.answers.missing(run)
+	succ.answers = x.missing(run)
 	succ.problems = slices.Clone(run.problems)
 	next := rank{x.rank.depth + 1, x.rank.from}
 	if _, known := x.seen[succ.fingerprint]; !known && x.claims.claim(succ.fingerprint, next) {
