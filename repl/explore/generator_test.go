@@ -227,6 +227,8 @@ var knownCases = []scriptCase{
 	newScriptCase("a coordinator that replaces another", Options{Crashes: 2}, "CLUSTER NODES 2", "a: BEGIN; ROLLBACK"),
 	newScriptCase("a crash beside an armed crash point", Options{Crashes: 1},
 		"CLUSTER NODES 2", "KILL n2 AT onephase.logged 2", "a: MSET ann 1 zoe 1"),
+	newScriptCase("a commit on a range that has moved", Options{},
+		"CLUSTER NODES 2", "MOVE zoe TO n1", "a: PUT zoe 1", "b: BEGIN; GET zoe; ROLLBACK"),
 	newScriptCase("a chained transaction", Options{},
 		"CLUSTER NODES 2", "BEGIN READ COMMITTED; COMMIT AND CHAIN; GET ann; GET zoe", "b: MSET ann 1 zoe 1",
 		"COMMIT; CHECK SERIALIZABLE"),

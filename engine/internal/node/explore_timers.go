@@ -281,5 +281,9 @@ func (n *Node) Idle() (idle bool) {
 			idle = false
 		}
 	})
+	// A range that has been moved is a Raft group of one, which holds its replies in an outbox of its own.
+	for _, h := range n.replicas {
+		h.replica.EachHeld(func(msg.Message) { idle = false })
+	}
 	return idle
 }
