@@ -66,16 +66,41 @@ func compareWithReference(t *testing.T, c scriptCase) (isChecked bool) {
 // findingsWith is findingsOf with another description of terminal states. A state that it describes as "" is left out.
 func findingsWith(t *testing.T, script string, o Options, describe func(*runner, terminal) string) findings {
 	terminals := findings{}
+	var searched *search
 	found, _ := findingsOf(t, script, o, func(s *search) {
+		searched = s
 		s.onTerminal = func(run *runner, e terminal) { terminals[describe(run, e)] = true }
 	})
 	if found == nil || found[violationFound] {
 		return found
 	}
-	if len(terminals) == 0 {
-		t.Errorf("no terminal state, with %+v\n%s", o, script)
+	if n := countDeadEnds(searched); n > 0 {
+		t.Errorf("%d states lead to no terminal state, with %+v\n%s", n, o, script)
 	}
 	delete(terminals, "")
 	maps.Copy(found, terminals)
 	return found
+}
+
+// countDeadEnds returns the number of states from which no terminal state can be reached. There are such states if an
+// event does not change the fingerprint, and the search then misses all that follows the event.
+func countDeadEnds(s *search) int {
+	parents := map[int32][]int32{}
+	for _, e := range s.edges {
+		parents[e.to] = append(parents[e.to], e.from)
+	}
+	canEnd := map[int32]bool{}
+	var mark func(state int32)
+	mark = func(state int32) {
+		if !canEnd[state] {
+			canEnd[state] = true
+			for _, parent := range parents[state] {
+				mark(parent)
+			}
+		}
+	}
+	for _, e := range s.terminals {
+		mark(e.state)
+	}
+	return len(s.states) - len(canEnd)
 }

@@ -34,6 +34,8 @@ type checkpointState struct {
 	unsynced        bool    // it is waiting for a sync that starts after it was written
 	step            uint64  // numbers the scheduled steps, across checkpoints
 	deferred        bool    // a checkpoint starts when the paused step finishes
+	// followsSync means that a sync from before the checkpoint is in flight, so that it needs two.
+	followsSync bool
 }
 
 // checkpointDue reports whether the WAL is larger than both 4 MiB and the last checkpoint (rule
@@ -83,6 +85,7 @@ func (n *Node) beginCheckpoint(foreground bool) {
 	}
 	n.checkpoint = checkpointState{
 		Checkpoint: c, lastTS: n.world.Shared.Oracle.Last(), unsynced: true, step: n.checkpoint.step,
+		followsSync: n.syncing,
 	}
 	n.traceCheckpoint(view.CheckpointWritten)
 	n.foregroundSync = n.foregroundSync || foreground
@@ -92,6 +95,7 @@ func (n *Node) beginCheckpoint(foreground bool) {
 // checkpointSynced is called after every sync, including one that started before the checkpoint was
 // written and does not cover it.
 func (n *Node) checkpointSynced() {
+	n.checkpoint.followsSync = false
 	if n.checkpoint.unsynced && n.checkpoint.Synced() {
 		n.checkpoint.unsynced = false
 		n.traceCheckpoint(view.CheckpointSynced)
