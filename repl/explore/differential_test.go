@@ -218,6 +218,20 @@ func TestSameFindingsUnderBasicAndLocking(t *testing.T) {
 	})
 }
 
+func TestSameFindingsUnderDeadlockPrevention(t *testing.T) {
+	t.Parallel()
+	policies := []string{"SET deadlock wound-wait\n", "SET deadlock wait-die\n"}
+	for _, policy := range policies {
+		for _, script := range testsize.Sample(t, []string{deadlock, blind}, 2) {
+			checkSameFindings(t, strings.Replace(script, "\n", "\n"+policy, 1), Options{States: 50_000})
+		}
+	}
+	checkGeneratedScripts(t, 43, func(random *rand.Rand) (string, Options) {
+		script, o := generateCase(random)
+		return strings.Replace(script, "\n", "\n"+policies[random.IntN(2)], 1), o
+	})
+}
+
 // The comparison notices when a reduction is applied although its condition does not hold.
 func TestComparisonDetectsUnsoundReductions(t *testing.T) {
 	testsize.NeedFull(t)

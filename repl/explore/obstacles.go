@@ -67,8 +67,7 @@ func (p *Program) obstacleInSetting(set lang.Set) obstacle.Kind {
 	// A wait can time out at any moment.
 	case set.Name == "lock-timeout":
 		return obstacle.LockTimeout
-	// The reductions assume that only a cycle aborts a waiter.
-	case set.Name == "deadlock" && set.Word != "detect":
+	case preventsDeadlocks(set):
 		return obstacle.Prevention
 	// The reductions assume that an inquiry changes no outcome, and Percolator's can.
 	case set.Word == engine.Percolator.String(), !slices.Contains(obstacle.HarmlessSettings, set.Name):
@@ -77,6 +76,11 @@ func (p *Program) obstacleInSetting(set lang.Set) obstacle.Kind {
 		return obstacle.ThreePhase
 	}
 	return obstacle.None
+}
+
+func preventsDeadlocks(st lang.Stmt) bool {
+	set, _ := st.(lang.Set)
+	return set.Name == "deadlock" && set.Word != "detect"
 }
 
 func obstacleInThread(st lang.Stmt) obstacle.Kind {
@@ -93,7 +97,7 @@ func obstacleInThread(st lang.Stmt) obstacle.Kind {
 	case lang.Begin:
 		// The reductions assume that an aborted transaction leaves nothing behind.
 		if st.Retry {
-			return obstacle.Prevention
+			return obstacle.Retry
 		}
 		return obstacle.None
 	case lang.Commit, lang.Rollback, lang.MSet, lang.MGet, lang.Exists,

@@ -37,7 +37,7 @@ func TestObstacles(t *testing.T) {
 		{"DROP n1 n2", obstacle.LastingFault, "DROP n1 n2"},
 		{"SET gc on\nann: PARTITION n1 | n2 n3", obstacle.LastingFault, "PARTITION n1 | n2 n3"},
 		{"SET deadlock wait-die", obstacle.Prevention, "SET deadlock wait-die"},
-		{"ann: BEGIN RETRY", obstacle.Prevention, "BEGIN RETRY"},
+		{"ann: BEGIN RETRY", obstacle.Retry, "BEGIN RETRY"},
 		{"SET lock-timeout 1s", obstacle.LockTimeout, "SET lock-timeout 1s"},
 		{"SET without forced-prepare", obstacle.MissingRule, "SET without forced-prepare"},
 	} {

@@ -212,7 +212,7 @@ func (p *Program) search(o Options) (*search, error) {
 	if kind.AllowsFurther() && !p.stopOnError && !o.NoReduction {
 		s.reductions = p.reductions(o.Crashes+p.maxOwnCrashes() >= len(run.cluster.NodeNames()))
 		// The reductions begin only after the script's own crashes, and have not seen the probes before that.
-		s.reductions.SkipProbes = s.reductions.OneWriter || !s.hasOwnCrashes
+		s.reductions.SkipProbes = s.reductions.SkipProbes && (s.reductions.OneWriter || !s.hasOwnCrashes)
 	}
 	return s, nil
 }

@@ -35,7 +35,20 @@ func (r Rules) DeliveryIndependent(from, to base.NodeID, m msg.Message) bool {
 	if t == nil || !r.StaysUp(from) || !r.StaysUp(to) || !r.StaysUp(head.Node) {
 		return false
 	}
+	if r.PreventsDeadlocks && !followsCommit(m) {
+		return false
+	}
 	return r.touchesNoSharedState(t, to, m) && !r.HasCompetingMessage(m)
+}
+
+// followsCommit reports whether m belongs to a transaction that has begun to commit or has ended.
+// Deadlock prevention aborts such a transaction only while it waits, as detection does (rule L15).
+func followsCommit(m msg.Message) bool {
+	switch m.(type) {
+	case *msg.Prepare, *msg.Vote, *msg.Commit, *msg.Abort, *msg.Ack:
+		return true
+	}
+	return false
 }
 
 // touchesNoSharedState reports whether handling m touches nothing that other transactions touch.

@@ -20,6 +20,9 @@ type Future struct {
 	// OneWriter is set if at most one transaction ever writes or locks. No other then meets its
 	// locks, which do not block reads, and the transaction watermark has no effect.
 	OneWriter bool
+	// PreventsDeadlocks is set under wait-die and wound-wait, which can abort an active transaction
+	// at any moment.
+	PreventsDeadlocks bool
 	// Compound has the transactions whose clients may submit another operation in the event that
 	// answers the current one. No Footprint includes that operation.
 	Compound []uint64

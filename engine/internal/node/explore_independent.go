@@ -34,19 +34,14 @@ func (w *World) Independent(e *sim.Event, future independent.Future) bool {
 // OpIndependent is Independent for a client's next operation on t, or for its COMMIT if op is nil.
 func (w *World) OpIndependent(t *Txn, op *txn.Op, future independent.Future) bool {
 	rules := independent.Rules{World: worldView{w}, Future: future}
-	return w.allowsIndependence() && rules.StaysUp(t.Node) &&
+	return w.allowsIndependence() && !future.PreventsDeadlocks && rules.StaysUp(t.Node) &&
 		rules.StepIndependent(t.ID, t.Node, t.OpFootprint(op))
 }
 
 // allowsIndependence reports whether transactions affect each other only in the ways that package
 // independent knows of.
 func (w *World) allowsIndependence() bool {
-	switch {
-	// With replication, any crash affects every range.
-	case !w.groups.isEmpty():
-		return false
-	// Any wait may abort a transaction.
-	case w.Shared.Settings.Deadlock != base.DetectDeadlocks:
+	if !w.groups.isEmpty() { // with replication, any crash affects every range
 		return false
 	}
 	// An armed no vote hits the first writer that reaches its node, whatever the keys.

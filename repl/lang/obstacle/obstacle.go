@@ -16,6 +16,7 @@ const (
 	None Kind = iota
 
 	// The engine itself omits the reductions that these rule out.
+	Prevention
 	ThreePhase
 	Replicas
 
@@ -31,7 +32,7 @@ const (
 	NamedPrepare
 	RangeChange
 	LastingFault
-	Prevention
+	Retry
 	LockTimeout
 	MissingRule
 
@@ -51,6 +52,7 @@ var HarmlessSettings = []string{
 }
 
 var descriptions = [NumKinds]string{
+	Prevention:   "wait-die and wound-wait",
 	ThreePhase:   "three-phase commit",
 	Replicas:     "REPLICAS",
 	Savepoint:    "savepoints and SET TRANSACTION",
@@ -62,7 +64,7 @@ var descriptions = [NumKinds]string{
 	NamedPrepare: "PREPARE and its decisions",
 	RangeChange:  "SPLIT, MOVE and LEAD",
 	LastingFault: "a fault other than VOTE, and KILL of a node",
-	Prevention:   "wait-die, wound-wait and BEGIN RETRY",
+	Retry:        "BEGIN RETRY",
 	LockTimeout:  "SET lock-timeout",
 	MissingRule:  "SET without",
 }
