@@ -2,7 +2,6 @@ package explore
 
 import (
 	"math"
-	"slices"
 
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
@@ -40,10 +39,11 @@ func (run *runner) findOwnCrash() bool {
 
 // willRun reports whether a statement with one of the traits is still to run.
 func (run *runner) willRun(traits lang.Traits) bool {
-	hasTrait := func(st step) bool { return st.does.Has(traits) }
 	for i, t := range run.program.threads {
-		if slices.ContainsFunc(t.stmts[run.threads[i].next:], hasTrait) {
-			return true
+		for k := run.threads[i].next; k < len(t.stmts); k++ {
+			if t.stmts[k].does.Has(traits) {
+				return true
+			}
 		}
 	}
 	return false

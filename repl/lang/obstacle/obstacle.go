@@ -63,7 +63,7 @@ var descriptions = [NumKinds]string{
 	Background:   "sagas, WHEN and AFTER",
 	NamedPrepare: "PREPARE and its decisions",
 	RangeChange:  "SPLIT, MOVE and LEAD",
-	LastingFault: "a fault other than VOTE, and KILL of a node",
+	LastingFault: "faults of the network or a disk, RESOLVE, and KILL of a session",
 	Retry:        "BEGIN RETRY",
 	LockTimeout:  "SET lock-timeout",
 	MissingRule:  "SET without",
