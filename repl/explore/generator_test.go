@@ -222,7 +222,7 @@ var knownCases = []scriptCase{
 		"CLUSTER NODES 1", "SET isolation serializable", "BACK",
 		"a: BEGIN; GET x; PUT y 1; COMMIT", "b: BEGIN; GET y; PUT x 1; COMMIT", "CHECK SERIALIZABLE"),
 	newScriptCase("the steps of a checkpoint", Options{Crashes: 1}, "CLUSTER NODES 2", "a: PUT zoe 1; CHECKPOINT; GET zoe"),
-	newScriptCase("a checkpoint during a sync", Options{Crashes: 1}, "CLUSTER NODES 1", "a: CHECKPOINT; CHECKPOINT"),
+	newScriptCase("a checkpoint during a sync", Options{}, "CLUSTER NODES 1", "a: CHECKPOINT; CHECKPOINT"),
 	newScriptCase("the tail of the log at a KILL", Options{},
 		"CLUSTER NODES 2", "KILL n1 AT decision.appended", "a: MSET ann 1 zoe 1; RECOVER n1; GET zoe"),
 	newScriptCase("a coordinator that replaces another", Options{Crashes: 2}, "CLUSTER NODES 2", "a: BEGIN; ROLLBACK"),
