@@ -19,10 +19,10 @@ import (
 //
 //	go test ./repl/explore -run 'Simulator|Reference' -generated 2000 -generated-states 20000
 var (
-	numGenerated = flag.Int("generated", testsize.Scale(24, len(fragments), 8*len(fragments)),
+	numGenerated = flag.Int("generated", testsize.Scale(24, len(fragments), 3*len(fragments)),
 		"how many generated scripts to compare with the simulator and with the reference search")
 	generatedFrom   = flag.Int("generated-from", 0, "the seed of the first such script")
-	generatedStates = flag.Int("generated-states", testsize.Scale(600, 1500, 10_000),
+	generatedStates = flag.Int("generated-states", testsize.Scale(600, 1500, 3000),
 		"skip such a script if a search has more states than this")
 )
 

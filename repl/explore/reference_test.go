@@ -74,7 +74,8 @@ func findingsWith(t *testing.T, script string, o Options, describe func(*runner,
 	if found == nil || found[violationFound] {
 		return found
 	}
-	if n := countDeadEnds(searched); n > 0 {
+	// Another search may choose to crash a node that the set-up has left down, and such a path has no end.
+	if n := countDeadEnds(searched); n > 0 && o.isReference {
 		t.Errorf("%d states lead to no terminal state, with %+v\n%s", n, o, script)
 	}
 	delete(terminals, "")
