@@ -151,7 +151,8 @@ type RaftEntry struct {
 	Term   uint64
 	Txn    uint64
 	Action string // what it does once it is committed: "no-op", "ann=new", "prepare bob=3"
-	IsNoOp bool   // it is known to be a no-op
+	// IsNoOp means that the entry is known to be a no-op.
+	IsNoOp bool
 }
 
 // EntryID identifies an entry of a Raft log.

@@ -11,8 +11,10 @@ type RaftRequest struct {
 	// snapshot.
 	Entry EntryID
 
-	NumEntries, LeaderCommit uint64 // of an AppendEntries
-	Term                     uint64 // of a candidate
+	// NumEntries and LeaderCommit are set for an AppendEntries.
+	NumEntries, LeaderCommit uint64
+	// Term is set for a RequestVote.
+	Term uint64
 }
 
 // Describe formats the arguments, with entryName for r.Entry: "prev 3/2, entry #4" for "3/2".

@@ -181,7 +181,8 @@ func lostMessages(g *view.Raft, f rafttrace.Forecast, election *rafttrace.Electi
 			continue
 		}
 		possible := f.Candidates[i].Votes
-		numVotes, numLost, lost := 1, 0, lostVotes
+		numVotes, numLost := 1, 0 // the candidate votes for itself
+		lost := lostVotes
 		for _, vote := range c.Votes {
 			switch {
 			case vote.Refusal != "":

@@ -110,7 +110,8 @@ func obstacleInThread(st lang.Stmt) obstacle.Kind {
 	case lang.Split, lang.Move, lang.Lead:
 		return obstacle.RangeChange
 	}
-	switch row := lang.RowOf(st); {
+	row := lang.RowOf(st)
+	switch {
 	// The write of a column also reads and writes others, to check its row, and the catalog is shared state.
 	case row.Group == lang.GroupSQL:
 		return obstacle.SQL

@@ -100,7 +100,8 @@ func keywordsOfText(constant string) (list []string) {
 	prefix, isPrefix := strings.CutSuffix(constant, "*")
 	first, _, isWholeWord := strings.Cut(prefix, " ")
 	isOneWordOfText := !isWholeWord && strings.Contains(first, "=")
-	if constant == "" || isOneWordOfText || (isPrefix && (!isWholeWord || beginsStatement(prefix))) {
+	mayBeginStatement := isPrefix && (!isWholeWord || beginsStatement(prefix))
+	if constant == "" || isOneWordOfText || mayBeginStatement {
 		return keywords().values
 	}
 	st := parseStatementForAny(constant)

@@ -163,9 +163,11 @@ type Report struct {
 	Preemptions int      // the bound
 	NeedsWrite  bool     // there is no verdict if no command writes
 
-	Replay            *search.Schedule // of --replay, or nil
-	Replayed          []Event          // its run
-	NumReplayFindings int              // the first of Findings, which that run has
+	// Replay is the schedule of --replay, or nil, and Replayed is its run.
+	Replay   *search.Schedule
+	Replayed []Event
+	// NumReplayFindings counts the findings of that run, which come first in Findings.
+	NumReplayFindings int
 
 	Races, Faults *Search // nil if it was not asked for, or if a finding of the replay has made it needless
 	Runs          int
