@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"regexp"
 	"slices"
 	"time"
 
@@ -9,6 +8,7 @@ import (
 	"conclave/explain/verdict"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
+	"conclave/util/text/lazy"
 )
 
 // The search tries every order and has no clock, so it ignores the statements that order events or let time pass.
@@ -75,7 +75,7 @@ func (p *Program) lastPassageOfTime() (last lang.Statement, found bool) {
 }
 
 // clockReading matches the functions and literals of SQL whose value depends on the clock.
-var clockReading = regexp.MustCompile(`(?i)\b(now|age|(transaction|statement|clock)_timestamp)"?\s*\(|` +
+var clockReading = lazy.Regexp(`(?i)\b(now|age|(transaction|statement|clock)_timestamp)"?\s*\(|` +
 	`\b(current_(date|time|timestamp)|localtime|localtimestamp)\b|'\s*(now|today|tomorrow|yesterday)\s*'`)
 
 // checkClockReadings returns an error if time passes in a script whose explored statements may read the clock. They
@@ -86,7 +86,7 @@ func (p *Program) checkClockReadings() error {
 		return nil
 	}
 	readsClock := func(st lang.Stmt) bool {
-		return lang.TreeOf(st) != nil && clockReading.MatchString(lang.Canonical(st))
+		return lang.TreeOf(st) != nil && clockReading().MatchString(lang.CanonicalFor(st, p.names))
 	}
 	definesReading := func(st lang.Statement) bool {
 		switch st.Node.(type) {

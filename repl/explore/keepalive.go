@@ -1,13 +1,13 @@
 package explore
 
 import (
-	"regexp"
 	"slices"
 	"time"
 
 	"conclave/engine/errcode"
 	"conclave/repl/lang"
 	"conclave/repl/lang/trait"
+	"conclave/util/text/lazy"
 )
 
 // dependsOnKeepalive reports whether the run that has led to the current state, which is terminal, may go on or have
@@ -34,11 +34,12 @@ func (run *runner) dependsOnKeepalive() bool {
 	return len(run.results) > 0
 }
 
-var skipLocked = regexp.MustCompile(`(?i)\bSKIP\s+LOCKED\b`)
+var skipLocked = lazy.Regexp(`(?i)\bSKIP\s+LOCKED\b`)
 
 // mayHaveGivenUpOnLock reports whether a statement may have met a lock, and not waited for its release.
 func (run *runner) mayHaveGivenUpOnLock() bool {
 	isOfLock := func(e indexedError) bool { return errcode.IsTransient(e.err.Code) }
+	skipsLocked := func(st lang.Stmt) bool { return skipLocked().MatchString(lang.CanonicalFor(st, run.program.names)) }
 	return slices.ContainsFunc(run.threads, func(t threadState) bool { return slices.ContainsFunc(t.errors, isOfLock) }) ||
-		run.program.explores(func(st lang.Stmt) bool { return skipLocked.MatchString(lang.Canonical(st)) })
+		run.program.explores(skipsLocked)
 }

@@ -281,7 +281,7 @@ func (n *Node) Idle() (idle bool) {
 			idle = false
 		}
 	})
-	// A range that has been moved is a Raft group of one, which holds its replies in an outbox of its own.
+	// A range that has been moved is a Raft group of one, whose own outbox holds its replies.
 	for _, h := range n.replicas {
 		h.replica.EachHeld(func(msg.Message) { idle = false })
 	}
