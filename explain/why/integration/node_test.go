@@ -78,6 +78,10 @@ func (g *crashGenerator) crash(t *testing.T) (r *run, node string) {
 	r = start(t, g.cluster())
 	for i := range g.IntN(6) {
 		name := fmt.Sprint("s", i)
+		// The abort of a transaction that has prepared need not reach the disk.
+		if g.IntN(8) == 0 {
+			r.exec("main: VOTE " + g.node() + " NO")
+		}
 		r.exec(g.pick(g.transaction(name)+"; COMMIT", g.transaction(name)+"; COMMIT", g.transaction(name),
 			name+": PUT "+g.key()+" 5", "main: CHECKPOINT"))
 	}
