@@ -283,6 +283,7 @@ func Statement(
 		return e
 	}
 	p.On(config)
+	p.isStatement = true
 	defer config.Tooling.UseGCPolicy(gctuning.Search)()
 	w := watcher{showLine: config.Progress, showPreview: config.Tooling.HandlePreview}
 	if handle := config.Tooling.HandleSearch; handle != nil {

@@ -133,15 +133,15 @@ func (run *runner) checkWaitingExpectations() {
 	}
 }
 
-// summary returns the report's sentences about the expectations, or "" if there is nothing to say.
-func (e *expectations) summary(check bool) string {
+// summary returns the report's sentences about the expectations, or "" if there is nothing to say. option is
+// the spelling of the option that makes the search check them.
+func (e *expectations) summary(check bool, option string) string {
 	count := func(n int) string { return phrase.Count(n, "expectation") }
 	switch total := e.checkable + e.unchecked; {
 	case !check && total == 0:
 		return ""
 	case !check:
-		return fmt.Sprintf("Ignored: %s (=>). To require them in every order, use %s.", count(total),
-			inShellOr("--expect, or EXPLORE file EXPECT", "EXPLORE file EXPECT"))
+		return fmt.Sprintf("Ignored: %s (=>). To require them in every order, use %s.", count(total), option)
 	case e.unchecked > 0:
 		return fmt.Sprintf("Required in every order: %s (=>). Not checked: %d more, of WAITING or "+
 			"of statements that are not explored, such as inspection statements.",

@@ -130,7 +130,7 @@ func (s *search) advice() string {
 	if len(s.states)+s.previews.numStates < adviceThreshold || s.schedule.isBounded {
 		return ""
 	}
-	quicker := "For a quick search that is no proof, add " + spellOption("--delays 0", "DELAYS 0") + "."
+	quicker := "For a quick search that is no proof, add " + s.program.spellOption("--delays 0", "DELAYS 0") + "."
 	kind, cause := s.program.worstObstacle()
 	switch {
 	case s.options.NoReduction:

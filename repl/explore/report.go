@@ -124,7 +124,7 @@ func (s *search) smallerSearch() string {
 	isFullWithCrash := s.limits.crashes > 0 && !s.schedule.isBounded
 	if isFullWithCrash && len(s.nodes) > 2 && s.program.contains(selectsThreePhase) {
 		return "Three-phase commit with a crash on three sites has too many orders for a full search. " +
-			"Use two sites instead, or allow one delay: " + spellOption("--delays 1", "DELAYS 1") + "."
+			"Use two sites instead, or allow one delay: " + s.program.spellOption("--delays 1", "DELAYS 1") + "."
 	}
 	return ""
 }

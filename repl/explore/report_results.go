@@ -27,7 +27,7 @@ func (r *Report) writeTogether(line func(string, ...any)) {
 	case r.together == nil:
 		hasValues := len(r.program.played) > 0
 		if r.Wrong == "" && (hasValues || r.numVaryingReads() > 1) {
-			line("To see which results one run can have together, add %s.", inShellOr("--together or TOGETHER", "TOGETHER"))
+			line("To see which results one run can have together, add %s.", r.program.spellOption("--together", "TOGETHER"))
 		}
 		return
 	case len(r.together.rows) == 0:

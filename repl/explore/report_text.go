@@ -83,8 +83,11 @@ func inShellOr(inShell, onSite string) string {
 	return inShell
 }
 
-// spellOption names an option of the search in each way in which the reader can give it.
-func spellOption(flag, words string) string {
+// spellOption names an option of the search as its reader can give it. At the prompt, a flag would begin a comment.
+func (p *Program) spellOption(flag, words string) string {
+	if p.isStatement {
+		return words
+	}
 	return inShellOr(flag+" in a shell, or "+words+" at the prompt", words)
 }
 
@@ -118,15 +121,16 @@ func (r *Report) writeSearch(line func(string, ...any)) {
 	}
 	if r.limits.drops == 0 && slices.ContainsFunc(r.program.ignored, isDrop) {
 		line("So that DROP loses no message here. To try the loss of each message, allow one: %s.",
-			spellOption("--drops 1", "DROPS 1"))
+			r.program.spellOption("--drops 1", "DROPS 1"))
 	}
 	if r.limits.crashes == 0 && r.program.hidesCrashInStatement() {
 		line("So a KILL comes only after its session's earlier statements, such as COMMIT, have completed. "+
-			"To try a crash during them, allow one: %s.", spellOption("--crashes 1", "CRASHES 1"))
+			"To try a crash during them, allow one: %s.", r.program.spellOption("--crashes 1", "CRASHES 1"))
 	}
 	// In the user's own run, the expectations are only the results that SAVE has added.
 	hasOwnExpectations := !r.program.isTyped() || r.expect
-	if text := r.program.expectations.summary(r.expect); text != "" && hasOwnExpectations {
+	option := r.program.spellOption("--expect", "EXPLORE file EXPECT")
+	if text := r.program.expectations.summary(r.expect, option); text != "" && hasOwnExpectations {
 		line("%s", text)
 	}
 	if r.program.isTyped() && r.expect {
