@@ -39,7 +39,7 @@ type verdict struct {
 }
 
 var (
-	possibleResults = regexp.MustCompile(`(?m)^Possible results:\n((?:.+\n)+)`)
+	possibleResults = regexp.MustCompile(`(?m)^Possible results:\n((?:  .+\n)+)`)
 	blockedStates   = regexp.MustCompile(`(?m)^[\d,]+ terminal states? (is|are) blocked`)
 )
 
