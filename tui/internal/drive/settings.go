@@ -52,8 +52,9 @@ func (b *sceneBuilder) headerSettings(t *txnModel) (_ settings, isDefault bool) 
 		// Beside a script's name and progress, the word "default" would displace the settings.
 		return own, t.isSingleStatement() && own == defaults && !b.driver.Scripted()
 	}
-	// If the trace has dropped those events, an open transaction still knows its isolation level.
-	if open := b.txnView(t.ID); open.Txn != 0 {
+	// If the trace has dropped those events, an open transaction still knows its isolation level, unless
+	// only its participants remain.
+	if open := b.txnView(t.ID); open.Isolation != "" {
 		return newSettings(id, open.Isolation, open.Mode), false
 	}
 	return defaults, true
