@@ -48,9 +48,12 @@ func (d *Decoder) MarkLive(id base.TxnID) {
 	}
 }
 
-// IsLive reports whether a part of the current state keeps the transaction live.
-func (c *Canonicalizer) IsLive(id base.TxnID) bool {
-	return slices.ContainsFunc(c.parts, func(p part) bool { return slices.Contains(p.live, id) })
+// AppendLive appends the transactions that the parts added so far keep live, once for each such part.
+func (c *Canonicalizer) AppendLive(ids []base.TxnID) []base.TxnID {
+	for _, p := range c.parts {
+		ids = append(ids, p.live...)
+	}
+	return ids
 }
 
 // Timestamps yields the timestamps in the parts added so far, except watermarks and snapshots.

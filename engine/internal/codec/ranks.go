@@ -22,13 +22,13 @@ import (
 //	@3 @7, readers @8 @9, @1024   become   @2 @4, readers @5 @5, @6
 type Ranks struct {
 	readers []base.TS // ascending
-	seen    []base.TS
+	seen    []base.TS // ascending and without duplicates, if sorted is set
 	sorted  bool
 }
 
 // Add records ts and returns it unchanged. It can be passed to Decoder.MapTimestamps.
 func (r *Ranks) Add(ts base.TS) base.TS {
-	if ts != 0 && ts != base.MaxTS && !slices.Contains(r.seen, ts) && !r.isReader(ts) {
+	if ts != 0 && ts != base.MaxTS && !r.isReader(ts) {
 		r.seen, r.sorted = append(r.seen, ts), false
 	}
 	return ts

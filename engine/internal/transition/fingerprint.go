@@ -23,6 +23,7 @@ type Fingerprinter struct {
 	txns                     []check.Txn
 	ops                      []check.Op
 	resolved, live, detached []base.TS
+	liveIDs                  []base.TxnID
 	events                   []*sim.Event
 	eventTxns                []uint64
 }

@@ -38,6 +38,7 @@ func (f *Fingerprinter) addAbstractHistory(s *State) {
 	f.txns = f.txns[:0]
 	s.Histories(func(t *check.Txn) { f.txns = append(f.txns, *t) })
 	horizon := f.horizon(s)
+	f.liveIDs = f.canon.AppendLive(f.liveIDs[:0])
 	f.live, f.detached = f.live[:0], append(f.detached[:0], s.ReadOnly.starts...)
 	for i := range f.txns {
 		f.addAbstractTxn(s, &f.txns[i], uint64(horizon))
@@ -58,10 +59,11 @@ func (f *Fingerprinter) horizon(s *State) base.TS {
 			f.resolved = append(f.resolved, base.TS(t.Commit))
 		}
 	}
+	slices.Sort(f.resolved)
 	horizon := base.MaxTS
 	for ts := range f.canon.Timestamps {
-		if ts < horizon && !slices.Contains(f.resolved, ts) {
-			horizon = ts
+		if _, isResolved := slices.BinarySearch(f.resolved, ts); !isResolved {
+			horizon = min(horizon, ts)
 		}
 	}
 	return horizon
@@ -77,7 +79,7 @@ func (f *Fingerprinter) addAbstractTxn(s *State, t *check.Txn, horizon uint64) {
 			return
 		}
 		t.ID = 0 // no other history refers to a read-only transaction
-	case f.canon.IsLive(base.TxnID(t.ID)):
+	case slices.Contains(f.liveIDs, base.TxnID(t.ID)):
 		f.live = append(f.live, base.TS(t.Start))
 	case !hasReads && !hasWrites: // it is retired, and has left nothing to check
 		return
