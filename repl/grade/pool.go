@@ -19,6 +19,7 @@ import (
 
 	"conclave/repl/grade/class"
 	"conclave/repl/session"
+	"conclave/util/gctuning"
 	"conclave/util/osfile/paths"
 )
 
@@ -182,7 +183,8 @@ func (g *Grader) startWorker() (*worker, error) {
 	}
 	w := &worker{cmd: exec.Command(program, g.Args...)}
 	w.cmd.Args[0] = os.Args[0]
-	w.cmd.Env = append(os.Environ(), workerVariable+"=1")
+	// The collector's settings change the time and memory of a submission, and so could change its score.
+	w.cmd.Env = append(gctuning.ClearSettings(os.Environ()), workerVariable+"=1")
 	w.cmd.Stderr = &w.stderr
 	in, inErr := w.cmd.StdinPipe()
 	out, outErr := w.cmd.StdoutPipe()
@@ -231,7 +233,7 @@ func (g *Grader) call(w *worker, exchange func() error, timeout time.Duration) e
 	case w.cmd.ProcessState.ExitCode() == exitTimeout:
 		return fmt.Errorf("timeout: it ran for more than %s", timeout)
 	case w.cmd.ProcessState.ExitCode() == exitMemory:
-		return fmt.Errorf("memory limit: it needs more than %d MiB", g.Memory)
+		return fmt.Errorf("memory limit: it needs more than %d MB", g.Memory)
 	case hasStalled:
 		return errStalled
 	case strings.Contains(crash, "memory"): // the Go runtime's "out of memory"

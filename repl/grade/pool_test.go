@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -18,6 +19,10 @@ var workerKinds = map[string]func(args []string){
 		if IsWorker(os.LookupEnv) {
 			_ = Work(session.Config{}, os.Stdin, os.Stdout)
 		}
+	},
+	"worker-without-gc": func([]string) {
+		debug.SetGCPercent(-1)
+		_ = Work(session.Config{}, os.Stdin, os.Stdout)
 	},
 	"exit-at-once":        func([]string) {},
 	"crash-at-submission": func(args []string) { crashingWorker(args[0]) },

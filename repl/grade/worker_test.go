@@ -18,10 +18,11 @@ import (
 
 const trivialRubric = "# submission\n# task (1 point): x\nGET a => NIL"
 
-// loggingWorker creates a file in dir that is named after its process ID. It passes every submission
-// but "hangs", and refuses a rubric that is named "bad".
+// loggingWorker writes its collector's settings to a file in dir that is named after its process ID. It passes
+// every submission but "hangs", and refuses a rubric that is named "bad".
 func loggingWorker(dir string) {
-	_ = os.WriteFile(filepath.Join(dir, strconv.Itoa(os.Getpid())), nil, 0o666)
+	settings := os.Getenv("GOGC") + os.Getenv("GOMEMLIMIT")
+	_ = os.WriteFile(filepath.Join(dir, strconv.Itoa(os.Getpid())), []byte(settings), 0o666)
 	in, out := gob.NewDecoder(os.Stdin), gob.NewEncoder(os.Stdout)
 	var job assignment
 	_ = in.Decode(&job)
@@ -123,9 +124,24 @@ func TestWorkerEndsWithItsInput(t *testing.T) {
 	}
 }
 
-func TestGarbageDoesNotCountAsMemory(t *testing.T) {
-	t.Setenv("GOGC", "off") // only the limit starts the worker's collector
+func TestWorkersIgnoreTheCollectorsSettings(t *testing.T) {
+	t.Setenv("GOGC", "5")
+	t.Setenv("GOMEMLIMIT", "100MiB")
 	g := newGrader(t, trivialRubric)
+	if count, err := runLogged(t, g, []string{"a"}, func(Result) bool { return true }); err != nil || count == 0 {
+		t.Fatalf("%d workers, %v", count, err)
+	}
+	logs, _ := os.ReadDir(g.Args[1])
+	for _, log := range logs {
+		if settings, err := os.ReadFile(filepath.Join(g.Args[1], log.Name())); err != nil || len(settings) > 0 {
+			t.Errorf("a worker has the settings %q: %v", settings, err)
+		}
+	}
+}
+
+func TestGarbageDoesNotCountAsMemory(t *testing.T) {
+	g := newGrader(t, trivialRubric)
+	g.Args = []string{"worker-without-gc"} // only the limit starts its collector
 	g.Memory = 192
 	file := writeFile(t, filepath.Join(t.TempDir(), "me.kv"),
 		strings.Repeat("SELECT repeat('xxxxxxxxxx', 50000) IS NULL;\n", 500))

@@ -66,6 +66,12 @@ var (
 // IsEnabled reports whether policies have an effect.
 func IsEnabled() bool { return os.Getenv("GOGC") == "" }
 
+// ClearSettings returns the environment of a child process that must not depend on the user's GOGC and GOMEMLIMIT.
+// It relies on package os/exec, which keeps the last value of a variable.
+func ClearSettings(environment []string) []string {
+	return append(environment, "GOGC=", "GOMEMLIMIT=")
+}
+
 // Use applies a policy until end is called. Uses may overlap, and may end in any order.
 func Use(p Policy) (end func()) {
 	if !IsEnabled() {
