@@ -65,6 +65,8 @@ func (t *Table) man(o *repl.Options) string {
 	p.item("CONCLAVE_EDITOR_MODE", "vi selects vi keys at the prompt; the default is Emacs keys")
 	p.item("CONCLAVE_ACCESSIBLE", "1 prints pictures and tables as sentences, for a screen reader")
 	p.item("CONCLAVE_ASCII", "1 draws pictures and the dashboard in ASCII; 0 never does")
+	p.item("CONCLAVE_PASSWORD, CONCLAVE_ADMIN_PASSWORD", "the passwords of serve and connect")
+	p.item("GOGC, GOMEMLIMIT", "tune Go's garbage collector, as in GOGC=50 or GOMEMLIMIT=1GiB")
 	p.item("XDG_STATE_HOME",
 		"holds the default history file, conclave/history; default ~/.local/state")
 	p.item("NO_COLOR, TERM=dumb", "turn off colour")

@@ -21,6 +21,7 @@ func Scripts() *Command {
 		Help: `conclave: a whole transactional cluster in one process. At its prompt, try HELP.
   conclave [NAME ... | < FILE]  open the prompt, or run .kv files or lessons`,
 		Tail: `Env: CONCLAVE_ACCESSIBLE, CONCLAVE_ASCII, CONCLAVE_HISTORY, CONCLAVE_EDITOR_MODE
+     NO_COLOR, GOGC, GOMEMLIMIT; conclave man explains them
 Exit code: 0 ok, 1 failure, 2 bad input or no verdict, 130 Ctrl-C, 141 SIGPIPE`,
 		Cluster: true,
 		Data:    true,
