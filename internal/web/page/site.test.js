@@ -118,6 +118,24 @@ test("the dashboard follows the menu, the buttons and the window", async () => {
   await screen().last().filter({ hasText: "quit" }).waitFor();
 });
 
+test("a crash that was acted out is downloaded with a breakpoint in place of its steps", async () => {
+  await open("#run=dash");
+  await dashboard();
+  await enter("BEGIN; PUT bob 1; PUT zoe 2; COMMIT", "back into the commit");
+  await page.keyboard.press("ArrowLeft");
+  await shows("at the commit point");
+  await enter("KILL n1", "time has stopped");
+  await enter("RECOVER n1", /RECOVER n1.*replayed/);
+  await shows("back into the commit"); // the recovery has played to its end
+  const download = page.waitForEvent("download");
+  await press("Download");
+  const script = join(scratch, "crash.kv");
+  await (await download).saveAs(script);
+  assert.match(readFileSync(script, "utf8"), /^BREAK n1 decision\.logged.*^KILL n1.*^RECOVER n1/ms);
+  assert.doesNotMatch(readFileSync(script, "utf8"), /^STEP/m);
+  native("test", script);
+});
+
 test("a counterexample is played beside the user's cluster", async () => {
   const script = "CLUSTER SITES Bank: | Paris: A=1 | Delhi: B=1\nSET without wait-before-abort\nMSET A 2 B 2\n";
   await open(`#run=&file=t.kv:${packed(script)}`);
