@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,6 +11,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"conclave/util/testutil/freeport"
 )
 
 // These benchmarks time the whole binary, from start to exit, next to comparable programs. They
@@ -90,12 +91,7 @@ func BenchmarkPipe(b *testing.B) {
 // time that it used.
 func startRedis(b *testing.B) (client, port string, stop func() time.Duration) {
 	client, program := requireProgram(b, "redis-cli"), requireProgram(b, "redis-server")
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		b.Fatal(err)
-	}
-	_, port, _ = net.SplitHostPort(l.Addr().String())
-	l.Close()
+	port = fmt.Sprint(freeport.Address(b).Port())
 	server := exec.Command(program, "--port", port, "--bind", "127.0.0.1", "--save", "",
 		"--appendonly", "no")
 	stdout, err := server.StdoutPipe()

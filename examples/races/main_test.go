@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"log"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -18,6 +17,7 @@ import (
 	"conclave/internal/race"
 	"conclave/repl"
 	"conclave/repl/command"
+	"conclave/util/testutil/freeport"
 	"conclave/util/testutil/pgtest"
 	"conclave/util/testutil/testsize"
 )
@@ -99,17 +99,13 @@ func conclave(t *testing.T, args ...string) (int, string) {
 }
 
 func (e example) run(t *testing.T, fixed string, flags ...string) (int, string) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	listener.Close()
+	shop := freeport.Address(t).String()
 	args := append([]string{"race", "--init", "schema.sql"}, flags...)
 	if fixed != "" {
 		args = append(args, "--init", "unique.sql", "--strict")
 	}
 	for _, arg := range e.args {
-		args = append(args, strings.NewReplacer("FIXED ", fixed, "SHOP", listener.Addr().String()).Replace(arg))
+		args = append(args, strings.NewReplacer("FIXED ", fixed, "SHOP", shop).Replace(arg))
 	}
 	return conclave(t, args...)
 }

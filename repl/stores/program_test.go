@@ -9,6 +9,7 @@ import (
 
 	"conclave/repl/lang"
 	"conclave/repl/session"
+	"conclave/util/testutil/freeport"
 )
 
 func TestScripts(t *testing.T) {
@@ -82,7 +83,7 @@ func TestSaveRecordsServerResults(t *testing.T) {
 }
 
 func TestURLErrorsHidePassword(t *testing.T) {
-	unused := freeAddress(t)
+	unused := freeport.Address(t).String()
 	for _, c := range []struct {
 		url, want string
 		code      int

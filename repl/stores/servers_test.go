@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
 	"net"
 	"net/url"
 	"os"
@@ -25,25 +24,10 @@ import (
 	"google.golang.org/grpc"
 
 	"conclave-stores/driver"
+	"conclave/util/testutil/freeport"
 )
 
 const password = "open-sesame"
-
-var lastPort = 10_000 + rand.N(20_000)
-
-// freeAddress returns an unused loopback address. Its port is below the ephemeral range, so no
-// client takes it while a server restarts.
-func freeAddress(t *testing.T) string {
-	for range 1000 {
-		lastPort++
-		if l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", lastPort)); err == nil {
-			defer l.Close()
-			return l.Addr().String()
-		}
-	}
-	t.Fatal("no port is free")
-	return ""
-}
 
 // pgServer is a PostgreSQL server started from the installed binaries in a temporary directory.
 type pgServer struct {
@@ -69,7 +53,7 @@ func sharedPostgres(t *testing.T) *pgServer {
 	}
 	dir, err := os.MkdirTemp("", "conclave-postgres")
 	must(t, err)
-	s := &pgServer{bin: filepath.Dir(found[len(found)-1]), dir: dir, address: freeAddress(t)}
+	s := &pgServer{bin: filepath.Dir(found[len(found)-1]), dir: dir, address: freeport.Address(t).String()}
 	must(t, os.WriteFile(dir+"/password", []byte(password), 0o600))
 	if os.Geteuid() == 0 {
 		nobody, err := user.Lookup("nobody")
@@ -201,8 +185,8 @@ func startEtcd(t *testing.T, members int, change func(*embed.Config)) *etcdClust
 		e.Name = fmt.Sprint("member", i+1)
 		e.Dir, e.UnsafeNoFsync, e.TickMs, e.ElectionMs = filepath.Join(dir, e.Name), members == 1, 50, 500
 		e.ZapLoggerBuilder, e.EnableGRPCGateway = embed.NewZapLoggerBuilder(zap.NewNop()), false
-		e.ListenClientUrls = []url.URL{{Scheme: "http", Host: freeAddress(t)}}
-		e.ListenPeerUrls = []url.URL{{Scheme: "http", Host: freeAddress(t)}}
+		e.ListenClientUrls = []url.URL{{Scheme: "http", Host: freeport.Address(t).String()}}
+		e.ListenPeerUrls = []url.URL{{Scheme: "http", Host: freeport.Address(t).String()}}
 		e.AdvertiseClientUrls, e.AdvertisePeerUrls = e.ListenClientUrls, e.ListenPeerUrls
 		if change != nil {
 			change(e)

@@ -5,12 +5,13 @@ package pgtest
 
 import (
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"conclave/util/testutil/freeport"
 )
 
 // Server is a running PostgreSQL. Its superuser is test, whom it trusts.
@@ -69,10 +70,7 @@ func Start(t testing.TB, files map[string]string) Server {
 		check(os.WriteFile(path, []byte(text), 0o600))
 		check(os.Chown(path, uid, -1))
 	}
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	check(err)
-	port := listener.Addr().(*net.TCPAddr).Port
-	listener.Close()
+	port := int(freeport.Address(t).Port())
 	start := func() {
 		run("pg_ctl", "start", "-w", "-D", "data", "-l", "log", "-o", fmt.Sprintf(
 			"-h 127.0.0.1 -p %d -k '%s' -c fsync=off -c jit=off -c timezone=UTC", port, dir))
