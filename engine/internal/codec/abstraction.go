@@ -48,7 +48,7 @@ func (d *Decoder) MarkLive(id base.TxnID) {
 	}
 }
 
-// AppendLive appends the transactions that the parts added so far keep live, once for each such part.
+// AppendLive appends the transactions that each part added so far keeps live.
 func (c *Canonicalizer) AppendLive(ids []base.TxnID) []base.TxnID {
 	for _, p := range c.parts {
 		ids = append(ids, p.live...)
