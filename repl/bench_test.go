@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"conclave/util/testutil/freeport"
+	"conclave/util/testutil/testport"
 )
 
 // These benchmarks time the whole binary, from start to exit, next to comparable programs. They
@@ -91,7 +91,7 @@ func BenchmarkPipe(b *testing.B) {
 // time that it used.
 func startRedis(b *testing.B) (client, port string, stop func() time.Duration) {
 	client, program := requireProgram(b, "redis-cli"), requireProgram(b, "redis-server")
-	port = fmt.Sprint(freeport.Address(b).Port())
+	port = fmt.Sprint(testport.Address(b).Port())
 	server := exec.Command(program, "--port", port, "--bind", "127.0.0.1", "--save", "",
 		"--appendonly", "no")
 	stdout, err := server.StdoutPipe()

@@ -17,8 +17,8 @@ import (
 	"conclave/internal/race"
 	"conclave/repl"
 	"conclave/repl/command"
-	"conclave/util/testutil/freeport"
 	"conclave/util/testutil/pgtest"
+	"conclave/util/testutil/testport"
 	"conclave/util/testutil/testsize"
 )
 
@@ -99,7 +99,7 @@ func conclave(t *testing.T, args ...string) (int, string) {
 }
 
 func (e example) run(t *testing.T, fixed string, flags ...string) (int, string) {
-	shop := freeport.Address(t).String()
+	shop := testport.Address(t).String()
 	args := append([]string{"race", "--init", "schema.sql"}, flags...)
 	if fixed != "" {
 		args = append(args, "--init", "unique.sql", "--strict")

@@ -22,7 +22,7 @@ import (
 
 	"conclave-stores/internal/rpc"
 	pb "conclave-stores/internal/transactionpb"
-	"conclave/util/testutil/freeport"
+	"conclave/util/testutil/testport"
 )
 
 // In these tests the coordinator and two reference participants are real processes. A gate in the
@@ -58,7 +58,7 @@ func startParticipant(t *testing.T, name string) *gate {
 		}
 		participantBinary = filepath.Join(dir, "participant")
 	}
-	address := freeport.Address(t).String()
+	address := testport.Address(t).String()
 	_, port, _ := net.SplitHostPort(address)
 	cmd := exec.Command(participantBinary)
 	cmd.Dir, cmd.Env = t.TempDir(), []string{"PORT=" + port}
@@ -381,7 +381,7 @@ func TestEnlistWithUnknownOutcome(t *testing.T) {
 }
 
 func TestParticipantFlags(t *testing.T) {
-	down := "stock=" + freeport.Address(t).String()
+	down := "stock=" + testport.Address(t).String()
 	for want, args := range map[string][]string{
 		"NAME=ADDRESS": {"--participant", "stock"},
 		"given twice":  {"--participant", down, "--participant", down},

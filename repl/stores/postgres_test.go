@@ -9,7 +9,7 @@ import (
 
 	"conclave/repl/result"
 	"conclave/repl/session"
-	"conclave/util/testutil/freeport"
+	"conclave/util/testutil/testport"
 )
 
 func TestPostgresDeadlockVictim(t *testing.T) {
@@ -118,7 +118,7 @@ func TestForeignTableIsNotWiped(t *testing.T) {
 
 func TestNodesListsURLHosts(t *testing.T) {
 	testdb := sharedPostgres(t).newDB()
-	connect(t, testdb.via(freeport.Address(t).String()+","+testdb.hosts)).
+	connect(t, testdb.via(testport.Address(t).String()+","+testdb.hosts)).
 		run("PUT a 1; NODES => node=n1 state=down; EXPECT node=n2 state=up")
 }
 
@@ -192,6 +192,6 @@ func TestCoordinatorWarnsOfUnsafeServer(t *testing.T) {
 	args := []string{"--store", testdb.url(), "-e", "GET a"}
 	assertLacks(t, runProgram(t, 0, args...), "warning")
 	pg.sql(t, "ALTER TABLE "+path.Base(testdb.path)+".kv SET UNLOGGED")
-	args = append(args, "--participant", "stock="+freeport.Address(t).String())
+	args = append(args, "--participant", "stock="+testport.Address(t).String())
 	assertContains(t, runProgram(t, 0, args...), "decisions: fsync is off, kv is an unlogged table")
 }

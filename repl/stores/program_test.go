@@ -9,7 +9,7 @@ import (
 
 	"conclave/repl/lang"
 	"conclave/repl/session"
-	"conclave/util/testutil/freeport"
+	"conclave/util/testutil/testport"
 )
 
 func TestScripts(t *testing.T) {
@@ -83,7 +83,7 @@ func TestSaveRecordsServerResults(t *testing.T) {
 }
 
 func TestURLErrorsHidePassword(t *testing.T) {
-	unused := freeport.Address(t).String()
+	unused := testport.Address(t).String()
 	for _, c := range []struct {
 		url, want string
 		code      int

@@ -24,7 +24,7 @@ import (
 	"google.golang.org/grpc"
 
 	"conclave-stores/driver"
-	"conclave/util/testutil/freeport"
+	"conclave/util/testutil/testport"
 )
 
 const password = "open-sesame"
@@ -53,7 +53,7 @@ func sharedPostgres(t *testing.T) *pgServer {
 	}
 	dir, err := os.MkdirTemp("", "conclave-postgres")
 	must(t, err)
-	s := &pgServer{bin: filepath.Dir(found[len(found)-1]), dir: dir, address: freeport.Address(t).String()}
+	s := &pgServer{bin: filepath.Dir(found[len(found)-1]), dir: dir, address: testport.Address(t).String()}
 	must(t, os.WriteFile(dir+"/password", []byte(password), 0o600))
 	if os.Geteuid() == 0 {
 		nobody, err := user.Lookup("nobody")
@@ -185,8 +185,8 @@ func startEtcd(t *testing.T, members int, change func(*embed.Config)) *etcdClust
 		e.Name = fmt.Sprint("member", i+1)
 		e.Dir, e.UnsafeNoFsync, e.TickMs, e.ElectionMs = filepath.Join(dir, e.Name), members == 1, 50, 500
 		e.ZapLoggerBuilder, e.EnableGRPCGateway = embed.NewZapLoggerBuilder(zap.NewNop()), false
-		e.ListenClientUrls = []url.URL{{Scheme: "http", Host: freeport.Address(t).String()}}
-		e.ListenPeerUrls = []url.URL{{Scheme: "http", Host: freeport.Address(t).String()}}
+		e.ListenClientUrls = []url.URL{{Scheme: "http", Host: testport.Address(t).String()}}
+		e.ListenPeerUrls = []url.URL{{Scheme: "http", Host: testport.Address(t).String()}}
 		e.AdvertiseClientUrls, e.AdvertisePeerUrls = e.ListenClientUrls, e.ListenPeerUrls
 		if change != nil {
 			change(e)

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"conclave/util/testutil/freeport"
+	"conclave/util/testutil/testport"
 )
 
 // Server is a running PostgreSQL. Its superuser is test, whom it trusts.
@@ -70,7 +70,7 @@ func Start(t testing.TB, files map[string]string) Server {
 		check(os.WriteFile(path, []byte(text), 0o600))
 		check(os.Chown(path, uid, -1))
 	}
-	port := int(freeport.Address(t).Port())
+	port := int(testport.Address(t).Port())
 	start := func() {
 		run("pg_ctl", "start", "-w", "-D", "data", "-l", "log", "-o", fmt.Sprintf(
 			"-h 127.0.0.1 -p %d -k '%s' -c fsync=off -c jit=off -c timezone=UTC", port, dir))

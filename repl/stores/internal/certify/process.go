@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"conclave-stores/internal/rpc"
+	"conclave/util/osfile/freeport"
 	"conclave/util/osfile/proctree"
 )
 
@@ -30,12 +31,11 @@ type process struct {
 
 // newProcess chooses a free port.
 func newProcess(config Config) (*process, error) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	address, err := freeport.Address()
 	if err != nil {
 		return nil, err
 	}
-	defer listener.Close()
-	p := &process{config: config, address: listener.Addr().String()}
+	p := &process{config: config, address: address.String()}
 	p.client, err = rpc.NewClient(p.address)
 	return p, err
 }
