@@ -39,8 +39,11 @@ const (
 
 // ruleOfRange returns the closing rule, or "" if nothing has happened that needs one. missing is the rule of SET without.
 func ruleOfRange(missing safety.Rule, g *view.Raft, f rafttrace.Forecast, election *rafttrace.Election) string {
-	hasOmission := rafttrace.All[*rafttrace.Omission](election.Events) != nil
-	if rafttrace.All[*rafttrace.CorruptLoss](election.Events) != nil && !hasOmission {
+	if rafttrace.All[*rafttrace.CorruptLoss](election.Events) != nil {
+		// The trace does not show whether the corruption or the missing rule alone would have caused the violation.
+		if rafttrace.All[*rafttrace.Omission](election.Events) != nil {
+			return ruleRaftStorage + " " + ruleOfOmission(missing)
+		}
 		return ruleRaftStorage
 	}
 	if hasMattered(missing, g, f, election) {
