@@ -74,6 +74,23 @@ func BenchmarkBasicWithOneCrash(b *testing.B) {
 	}
 }
 
+// BenchmarkLongSetUp runs one search after set-ups of growing length. The time should grow no faster than
+// the set-up.
+func BenchmarkLongSetUp(b *testing.B) {
+	for _, numKeys := range []int{250, 1000, 4000} {
+		var script strings.Builder
+		for key := range numKeys {
+			fmt.Fprintf(&script, "PUT k%d 0\n", key)
+		}
+		script.WriteString("T1: BEGIN; PUT a 1; PUT z 1; COMMIT\n")
+		b.Run(fmt.Sprint(numKeys), func(b *testing.B) {
+			for b.Loop() {
+				benchmarkSearch(b, script.String(), Options{Crashes: 1})
+			}
+		})
+	}
+}
+
 func benchmarkSearch(b *testing.B, script string, o Options) *Report {
 	p, errs := Read("x.kv", []byte(script))
 	if len(errs) > 0 {
